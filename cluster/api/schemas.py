@@ -279,7 +279,7 @@ class DataAsked(Asked, frozen=True):
 Files = Annotated[dict[FileName, str | DataAsked], Meta(min_length=1, max_length=PROGRAM_FILES_MAX)]
 JarName = Annotated[
     str,
-    # The pattern is published, and not matched by the decoder: `jars_request` has the better message.
+    # The pattern is published, and not matched by the decoder: `run_request` has the better message.
     Meta(
         max_length=FILE_NAME_CHARACTERS_MAX, examples=["algs4.jar"], extra_json_schema={"pattern": JAR_NAME}
     ),

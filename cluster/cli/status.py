@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -31,7 +31,6 @@ from cluster.cli.status_report import (
     read_last_error,
 )
 from cluster.cli.status_table import build_table, echo_aligned, show_report
-from cluster.cli.tail import followed
 from cluster.client.owner import find_owner_token
 from cluster.errors import ClusterError, ConfigError, EnvironmentFault, RemoteProtocolError, Unavailable
 from cluster.formatting import shown
@@ -48,6 +47,9 @@ EXIT_NOT_RUNNING = 3
 
 EXIT_NOT_HEALTHY = 1
 """The exit status of `status --check` if the cluster is degraded or unavailable."""
+
+OVERLAP = 500
+"""Lines that are fetched each time; of more new lines than these, the first are left out."""
 
 
 @click.command()
@@ -298,3 +300,33 @@ def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
 
 
 COMMANDS = (status, logs, runtimes, completion)
+
+
+# Follows the log of a node that only a gateway can reach.
+#
+# A gateway streams its own log alone. Of another node's log the end is fetched each second.
+
+
+def followed(tail: Callable[[int], Sequence[str]], lines: int) -> Iterator[str]:
+    """Yield the last lines of a log, and every new line, without end.
+
+    Args:
+        tail: returns that many of the log's last lines.
+        lines: how many to begin with.
+    """
+    known = tail(max(lines, OVERLAP))
+    yield from known[len(known) - min(lines, len(known)) :]
+    while True:
+        time.sleep(INTERVAL_S)
+        newest = tail(OVERLAP)
+        yield from newest[overlap(known, newest) :]
+        known = newest
+
+
+def overlap(known: Sequence[str], newest: Sequence[str]) -> int:
+    """Return how many lines at the beginning of `newest` are the end of `known`."""
+    return next(
+        count
+        for count in range(min(len(known), len(newest)), -1, -1)
+        if known[len(known) - count :] == newest[:count]
+    )

@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import ast
 import inspect
+import re
 from collections.abc import Iterator
+from itertools import zip_longest
+from types import ModuleType
 from typing import Any, get_args
 
 import msgspec
 
-from cluster.config.docstrings import read_attributes, read_docstrings, to_line
 from cluster.config.schema_errors import fields_of, is_section
 
 _DRAFT = "http://json-schema.org/draft-07/schema#"
 """The newest draft that all versions of the YAML language server know."""
+
+_RULES = re.compile(r" \([A-Z]\d+(?:, [A-Z]\d+)*\)")
 
 
 def generate_schema(top: type[msgspec.Struct], title: str, *, has_bare_texts: bool = False) -> dict[str, Any]:
@@ -67,3 +72,38 @@ def _list_parts(value: object) -> Iterator[dict[str, Any]]:
         yield value
     for inner in value.values() if isinstance(value, dict) else value if isinstance(value, list) else ():
         yield from _list_parts(inner)
+
+
+# Reads the descriptions of settings from the docstrings of their classes.
+
+
+def read_attributes(text: str) -> dict[str, str]:
+    """Return the description of each attribute in a docstring."""
+    found = {}
+    for names, words in re.findall(r"^\s{4}([a-z0-9_, ]+): (.*(?:\n {8}.*)*)", text, re.MULTILINE):
+        for name in names.split(", "):
+            description = " ".join(words.split())
+            found[name] = description[:1].upper() + description[1:]
+    return found
+
+
+def read_docstrings(owner: type | ModuleType) -> dict[str, str]:
+    """Return each attribute of a class or module with the docstring below it, which may be empty."""
+    body = ast.parse(inspect.getsource(owner)).body
+    if inspect.isclass(owner) and isinstance(body[0], ast.ClassDef):
+        body = body[0].body
+    found = {}
+    for statement, following in zip_longest(body, body[1:]):
+        match statement:
+            case ast.AnnAssign(target=ast.Name(id=name)) | ast.Assign(targets=[ast.Name(id=name)]):
+                match following:
+                    case ast.Expr(value=ast.Constant(value=str(docstring))):
+                        found[name] = docstring
+                    case _:
+                        found[name] = ""
+    return found
+
+
+def to_line(docstring: str) -> str:
+    """Return a paragraph of a docstring as a line for users, without the protocol's rules."""
+    return _RULES.sub("", " ".join(docstring.split()))

@@ -7,7 +7,8 @@ listed in docs/reference/assignments.md, and the list is closed: any other gets 
 from __future__ import annotations
 
 import os
-from collections.abc import Collection
+import re
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
 import attrs
@@ -20,7 +21,6 @@ from cluster.projects.gradle import checkstyle as gradle_checkstyle
 from cluster.projects.gradle import dependencies as gradle_dependencies
 from cluster.projects.gradle import layout as gradle_layout
 from cluster.projects.gradle import settings as gradle_settings
-from cluster.projects.gradle.other_builds import list_other_builds
 from cluster.projects.gradle.script import (
     SCRIPT_FILES,
     Script,
@@ -44,6 +44,10 @@ _JUNIT_FILES = (
     "src/test/resources/junit-platform.properties",
     "src/main/resources/junit-platform.properties",
 )
+
+_REFERENCE = re.compile(r"apply ?[(.]? ?from\b|\.projectDir ?=|\binclude(Build|Flat)\b")
+_LITERAL = re.compile(r"""(["'])(?:\$\{?[\w.]+\}?/)?([^"']*)\1""")
+"""A string, without a leading folder such as `$rootDir/`."""
 
 
 def _evaluate(file: Path, root: Path) -> Pom | Script:
@@ -100,7 +104,7 @@ def check_other_builds(folder: Path, names: Collection[str]) -> None:
             if file.name == "pom.xml":
                 paths = list_subprojects(parse_pom(read_text(file)).lineage[0].element, file.parent)
             else:
-                paths = list(list_other_builds(Script([ScriptFile(name, read_text(file))])))
+                paths = list(_list_other_builds(Script([ScriptFile(name, read_text(file))])))
         except DependencyError:  # the other queries report it
             continue
         for path in paths:
@@ -193,3 +197,14 @@ def read_checkstyle_settings(file: Path, root: Path) -> tuple[Path, CheckstyleSe
     return top, maven_checkstyle.read_checkstyle(
         build, [f"{ROOT}/{name_file(each, top)}" for each in folders]
     )
+
+
+# Finds the scripts and projects that a Gradle script names by their paths. No query reads them.
+
+
+def _list_other_builds(script: Script) -> Iterator[str]:
+    """Yield the paths in a script's own statements, relative to its folder."""
+    for statement in flatten_blocks(script.own):
+        reference = _REFERENCE.search(statement.text)
+        if reference and (literal := _LITERAL.search(statement.text, reference.end())):
+            yield f"../{literal[2]}" if reference[1] == "Flat" else literal[2]

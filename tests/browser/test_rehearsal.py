@@ -14,7 +14,7 @@ from cluster.api.exercises import Enrolment
 from cluster.client import Client
 from cluster.client.exercises import Link
 from cluster.gateway.routes.assets import read_pages
-from cluster.tools.bench.exam import calls, drafts, editor, pacing, runs
+from cluster.tools.bench.exam import calls, drafts, editor, runs
 from cluster.tools.bench.exam import page as simulated
 from cluster.tools.bench.exam.browser import Browser, Site, WebSocket
 from cluster.tools.bench.exam.material import Material, Mistake
@@ -139,7 +139,7 @@ def test_a_simulated_editor_pauses_like_the_page(page):
         for now in range(1, 400)
     ]
     random.random = lambda: 0.5
-    model = pacing.Pacing(random)
+    model = editor.Pacing(random)
     for (kind, now, state), turns in zip(steps, page.script(PACE, steps), strict=True):
         if state == "refused":
             model.note_refusal(kinds[kind], 2, now)

@@ -18,11 +18,11 @@ from cluster.gateway.compat.judge0.query_and_body import NO_JSON, UNEVEN, parame
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.submitted_files import sort_contents, unpack
-from cluster.gateway.parsing.assist_request import parse_query
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.json_body import JsonLimitError
 from cluster.gateway.parsing.run_request import decode_json, program_of, read_request
 from cluster.gateway.problems import HttpProblem
+from cluster.gateway.routes.assist import parse_query
 from cluster.limits import MIB, Limits
 from cluster.wire.codec import encode_frame
 from cluster.wire.jobs import Job, Program

@@ -21,8 +21,7 @@ from cluster.projects.gradle import (
 from cluster.projects.gradle import (
     settings as gradle_settings,
 )
-from cluster.projects.gradle.catalog import read_catalog
-from cluster.projects.gradle.script import Script, ScriptFile
+from cluster.projects.gradle.script import Script, ScriptFile, read_catalog
 from cluster.projects.maven import (
     checkstyle as maven_checkstyle,
 )

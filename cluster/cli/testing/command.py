@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+import re
 import shlex
 import signal
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -13,6 +14,7 @@ from typing import Any
 
 import click
 
+from cluster.api.schemas import UnitTestResult
 from cluster.cli.announcements import Announcer, yes_option
 from cluster.cli.json_output import json_option, print_json, wants_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
@@ -25,16 +27,20 @@ from cluster.cli.program_options import (
     version_option,
 )
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.junit_xml import encode_report
 from cluster.cli.testing.project_run import Options, ProjectRun, find_folder
+from cluster.cli.testing.report import SKIPPED
 from cluster.cli.testing.watch import take_snapshot, wait_for_change
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.projects.boundary import confine
+from cluster.projects.junit_report import Outcome, ReportCase, ReportSuite, encode_suite
 from cluster.projects.layout import PLAIN, Layout
 from cluster.projects.model import read_project
+from cluster.wire.jobs import TestVerdict
 
 EXIT_FAILED = 1
 EXIT_INTERRUPTED = 128 + signal.SIGINT
+
+_EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" )?([\w$]+(?:\.[\w$]+)*)(?=:|$)', re.MULTILINE)
 
 
 def _check_path(_ctx: click.Context, _parameter: click.Parameter, path: Path) -> Path:
@@ -185,3 +191,39 @@ def _watch(folder: Path, report: Path | None, run_once: Callable[[], bool]) -> N
 
 
 COMMANDS = (run_tests,)
+
+
+def encode_report(name: str, tests: Sequence[UnitTestResult], errors: Sequence[str] = ()) -> bytes:
+    """Return one `testsuite` with all tests.
+
+    Each of the `errors` that kept tests from running is a test case, so that the report does not look passed.
+    """
+    cases = [
+        ReportCase(
+            test.test_class,
+            test.name.removesuffix("()") or test.test_class,
+            _describe_outcome(test),
+            test.wall_s,
+            test.stdout,
+        )
+        for test in tests
+    ]
+    cases += (
+        ReportCase(name, "build", Outcome("error", error.partition("\n")[0], "build", error))
+        for error in errors
+    )
+    return encode_suite(ReportSuite(name, cases))
+
+
+def _describe_outcome(test: UnitTestResult) -> Outcome | None:
+    if test.verdict is TestVerdict.PASSED:
+        return None
+    if test.verdict in SKIPPED:
+        return Outcome("skipped", test.message)
+    exception = _EXCEPTION.match(test.trace)
+    return Outcome(
+        "failure" if test.verdict is TestVerdict.FAILED else "error",
+        test.message,
+        exception[1] if exception else test.verdict.value,
+        test.trace,
+    )

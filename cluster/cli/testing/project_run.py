@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
@@ -24,7 +24,6 @@ from cluster.cli.source_finder import find_sources
 from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.fields import choose_java, choose_limits
 from cluster.cli.testing.io_tests import (
     GROUP,
     find_pairs,
@@ -36,23 +35,32 @@ from cluster.cli.testing.io_tests import (
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import Schedule
-from cluster.cli.testing.stray_tests import describe_stray_tests
 from cluster.cli.testing.suite import Suite
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
+from cluster.limits import MIB
+from cluster.projects.boundary import check_readable
 from cluster.projects.build import read_build_settings
 from cluster.projects.case_files import Pair
 from cluster.projects.layout import PLAIN
-from cluster.projects.model import Module, find_project_folder, read_project
-from cluster.projects.plan import plan_java
+from cluster.projects.model import Module, Project, find_project_folder, list_files, read_project
+from cluster.projects.plan import JavaPlan, plan_java, plan_jvm_options, plan_limits
 from cluster.projects.settings import BuildSettings
+from cluster.projects.skipped_paths import describe_skipped_paths
 from cluster.source.declarations import read_declarations
+from cluster.source.junit_source import declares_tests
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
+from cluster.text_files import decode_source
+
+LIMITS = {"wall_s": 60, "cpu_s": 30, "compile_s": 60, "memory_bytes": 512 * MIB, "output_bytes": 8 * MIB}
+"""Limits of each test: those for one small program are too tight for a project."""
+
+_LANGUAGES = {".kt": "Kotlin", ".groovy": "Groovy", ".scala": "Scala"}
 
 
 @attrs.frozen
@@ -318,3 +326,61 @@ class ProjectRun:
 
 def _list_files(cases: Sequence[Pair]) -> list[str]:
     return [path for case in cases for path in case.paths]
+
+
+# The limits and Java options of `javacluster test`: those of the planner, and the command line's.
+
+
+def choose_limits(
+    build: BuildSettings, timeout_s: float, runtimes: Runtimes, given: Mapping[str, float]
+) -> dict[str, float]:
+    """Return `limits` of a request. Only the `given` ones may exceed the cluster's maximums."""
+    cpu_s = given.get("cpu_s", max(LIMITS["cpu_s"], runtimes.limits.cpu_s))
+    minimum = {**LIMITS, "wall_s": max(LIMITS["wall_s"], 2 * cpu_s)}
+    return plan_limits(build, timeout_s, runtimes, minimum=minimum) | dict(given)
+
+
+def choose_java(
+    java: JavaPlan, build: BuildSettings, sources: Iterable[str], given: Mapping[str, Any]
+) -> dict[str, Any]:
+    """Return `java` of a request: the options of the build, unless the command line has `given` others."""
+    fields = plan_jvm_options(build, sources)
+    if "version" not in given:
+        fields |= java.fields
+    if build.parameters:
+        fields["parameters"] = True
+    if build.preview:
+        fields["preview"] = True
+    properties = {**fields.get("properties", {}), **given.get("properties", {})}
+    return {**fields, **given, "properties": properties} if properties else {**fields, **given}
+
+
+def describe_stray_tests(project: Project, is_named: Callable[[str], bool]) -> list[str]:
+    """Return a line for each reason why tests among the named paths do not run, with their files."""
+    files: dict[str, list[str]] = {}
+    for path, reason in _find_stray_tests(project, is_named):
+        files.setdefault(reason, []).append(str(project.folder / path))
+    lines = [f"the tests in {abbreviate(names)} do not run: {reason}" for reason, names in files.items()]
+    return [
+        *lines,
+        *describe_skipped_paths(project.folder, lambda path: not project.layout.is_build_output(path)),
+    ]
+
+
+def _find_stray_tests(project: Project, is_named: Callable[[str], bool]) -> Iterator[tuple[str, str]]:
+    layout = project.layout
+    known = {path for module in project.modules for path in module.tests}
+    for file in list_files(project.folder):
+        path = file.relative_to(project.folder).as_posix()
+        if path in known or not is_named(path) or layout.is_build_output(path) or layout.is_resource(path):
+            continue
+        if file.suffix in _LANGUAGES:
+            if path.startswith(layout.test_roots) or layout.in_module(path).startswith("src/test/"):
+                yield path, f"{_LANGUAGES[file.suffix]} is not supported"
+        elif file.suffix == SOURCE_ENDING:
+            try:
+                text = decode_source(check_readable(file).read_bytes()).text
+            except OSError:  # the run does not need this file
+                continue
+            if read_declarations(text).imports_junit and declares_tests(text):
+                yield path, "move them to a folder of the project's tests"

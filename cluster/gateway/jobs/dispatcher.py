@@ -12,7 +12,7 @@ get as much capacity again, and after a refusal that kind is retried one job at 
 from __future__ import annotations
 
 import math
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable
 from typing import NamedTuple
 
@@ -32,7 +32,6 @@ from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, 
 from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
 from cluster.gateway.jobs.leader_watch import LeaderLost, LeaderWatch
-from cluster.gateway.jobs.quick_jobs import QuickJobs
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
@@ -79,6 +78,9 @@ _CLUSTER_WIDE = frozenset(
     {RefusalReason.OVERLOADED, RefusalReason.NO_LEADER, RefusalReason.QUEUE_TIMEOUT, RefusalReason.STOPPING}
 )
 """Reasons that concern all jobs of a window; the others concern those of one kind."""
+
+RECENT_S = 0.25
+"""Seconds for which a job counts. Slow jobs that follow must not fill the leader's queue."""
 
 
 def longest_s(program: Program) -> float:
@@ -457,3 +459,35 @@ class Dispatcher:
                 return
             self._timer.cancel()
         self._timer = self._clock.callLater(max(0.0, when - self._clock.seconds()), self.wake)
+
+
+# Counts the jobs that end sooner than the store can replace them, such as cached jobs.
+#
+# A window of two jobs for each slot limits a gateway to that many jobs for each claim. With a distant
+# database and such jobs, the slots would idle during most of each claim. So each of them widens the window
+# for a moment.
+
+
+class QuickJobs:
+    """The recent jobs that took less time than the last claim, up to `BATCH_MAX`."""
+
+    def __init__(self, clock: IReactorTime) -> None:
+        self._clock = clock
+        self._claim_s = 0.0
+        self._ends: deque[float] = deque(maxlen=BATCH_MAX)
+
+    def record_claim(self, began: float) -> None:
+        """Note that a claim has returned jobs. One that waited through an outage makes no job quick."""
+        self._claim_s = min(self._clock.seconds() - began, RECENT_S)
+
+    def record_end(self, sent_at: float) -> None:
+        """Note that the core has a job's result."""
+        now = self._clock.seconds()
+        if now - sent_at < self._claim_s:
+            self._ends.append(now)
+
+    def count(self) -> int:
+        oldest = self._clock.seconds() - RECENT_S
+        while self._ends and self._ends[0] < oldest:
+            self._ends.popleft()
+        return len(self._ends)

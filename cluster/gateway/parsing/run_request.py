@@ -2,41 +2,56 @@
 
 from __future__ import annotations
 
+import hashlib
+import re
+import unicodedata
+from collections.abc import Mapping
 from http import HTTPStatus
 from typing import TypeVar
 
 import msgspec
-from msgspec import UNSET
+from msgspec import UNSET, UnsetType
 
+from cluster.api.returned_files import BYTES_MAX, FILES_MAX, REQUEST_FILES_MAX
 from cluster.api.schema_errors import (
     classify_validation_error,
     explain_syntax_error,
     explain_validation_error,
+    quoted,
 )
-from cluster.api.schemas import Asked, LimitsAsked, RunRequest, UsesAsked
+from cluster.api.schemas import (
+    JAR_NAME,
+    Asked,
+    DataAsked,
+    LimitsAsked,
+    RunRequest,
+    TraceAsked,
+    UnitTestsAsked,
+    UsesAsked,
+)
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import total_disk_usage
 from cluster.gateway.parsing.default_limits import default_wall_s
-from cluster.gateway.parsing.display_request import add_display
 from cluster.gateway.parsing.headers import media_type
-from cluster.gateway.parsing.jars_request import parse_jars
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.json_body import MEMBERS_MAX, parse_json
-from cluster.gateway.parsing.program_files import program_files, resolve_copies
-from cluster.gateway.parsing.return_files_request import parse_return_files
+from cluster.gateway.parsing.program_files import from_base64, program_files, resolve_copies
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
-from cluster.gateway.parsing.tests_request import UploadTarget, source_bytes, tests_of
-from cluster.gateway.parsing.trace_request import add_tracing
+from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, UploadTarget, source_bytes, tests_of
 from cluster.gateway.problems import JSON, HttpProblem, invalid
 from cluster.limits import FRAME_MAX, MIB, Limits, written
-from cluster.wire.jobs import Program, Sharing, Upload
+from cluster.wire.jobs import Program, ReturnFiles, Sharing, Upload
+from cluster.wire.traces import TracedLine, Tracing
 from cluster.wire.uses import UseSearch
+from cluster.wire.windows import Display
 
 RequestT = TypeVar("RequestT", bound=Asked)
 
 _WITH_COPIES_MAX = FRAME_MAX - 6 * MIB
 """Bytes of a program whose copies make it larger than its request. It must still fit a frame."""
+
+_NAME = re.compile(JAR_NAME)
 
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
@@ -123,7 +138,7 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         *tests.uploads,
         *(Upload(UploadTarget.FILES, sha256, name=name) for name, sha256 in found.uploaded),
     )
-    jars, inline_jars = parse_jars(request.jars)
+    jars, inline_jars = _parse_jars(request.jars)
     program = Program(
         sources=found.sources,
         main_class=request.main_class,
@@ -135,7 +150,7 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         judging=tests.judging,
         uploads=(*uploads, *jars),
         contents=inline_jars,
-        return_files=parse_return_files(request, len(tests.inputs)),
+        return_files=_parse_return_files(request, len(tests.inputs)),
         sharing=Sharing.AUTO if request.share_jvm else Sharing.OFF,
     )
     if copies and (total := program_bytes(program)) > _WITH_COPIES_MAX:
@@ -143,8 +158,8 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE,
             f"{total} bytes with the copies of files: at most {_WITH_COPIES_MAX} are allowed",
         )
-    program = add_tracing(detect_unit_tests(program), request)
-    program = add_display(program, request)
+    program = _add_tracing(detect_unit_tests(program), request)
+    program = _add_display(program, request)
     if request.java.assertions is False:
         options = msgspec.structs.replace(program.options, assertions_off=True)
         return msgspec.structs.replace(program, options=options)
@@ -170,3 +185,102 @@ def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:
     if requested.wall_s is UNSET:
         chosen["wall_s"] = default_wall_s(chosen["cpu_s"], default, maximum)
     return Limits(**chosen)
+
+
+def _add_display(program: Program, request: RunRequest) -> Program:
+    """Return the program with the request's `display` among its options.
+
+    Raises:
+        HttpProblem: 422, another field of the request excludes this display.
+    """
+    display = Display(request.display or Display.NONE)
+    if display is Display.NONE:
+        return program
+    if request.unit_tests is not False:
+        raise invalid("$.display", "unit tests have no display: leave it out")
+    if display is not Display.CONSOLE:
+        _require_plain_run(request)
+    if "java.awt.headless" in (request.java.properties or {}):
+        if display is not Display.AUTO:
+            raise invalid("$.display", "`java.awt.headless` excludes a display: leave out one of the two")
+        return program
+    if program.unit_tests is not None:  # detected in the sources, which the client could not foresee
+        return program
+    return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, display=display))
+
+
+def _require_plain_run(request: RunRequest) -> None:
+    conflicts = [name for name in JUDGING_FIELDS if getattr(request, name) is not UNSET]
+    if request.trace is not False:
+        conflicts.append("trace")
+    if conflicts:
+        raise invalid("$.display", f"a run with `{conflicts[0]}` has no windows: use `console` for dialogs")
+
+
+def _parse_jars(jars: Mapping[str, DataAsked] | UnsetType) -> tuple[tuple[Upload, ...], tuple[bytes, ...]]:
+    """Return the jars as uploads in class path order, and the bytes of those that were sent inline.
+
+    Raises:
+        HttpProblem: 422 for an invalid name or content.
+    """
+    uploads = []
+    inline = {}
+    for name, jar in ({} if isinstance(jars, UnsetType) else jars).items():
+        where = f"$.jars[{quoted(name)}]"
+        if not _NAME.fullmatch(name):
+            raise invalid("$.jars", f'{quoted(name)}: must be a relative file name that ends in ".jar"')
+        if jar.copy_of is not UNSET:
+            raise invalid(where, "a jar can't have `copy_of`: give either `base64` or `sha256`")
+        if not isinstance(jar.sha256, UnsetType) and jar.base64 is UNSET:
+            sha256 = jar.sha256
+        elif not isinstance(jar.base64, UnsetType) and jar.sha256 is UNSET:
+            data = from_base64(f"{where}.base64", jar.base64)
+            sha256 = hashlib.sha256(data).hexdigest()
+            inline[sha256] = data
+        else:
+            raise invalid(where, "give either `base64` or `sha256`")
+        uploads.append(Upload(UploadTarget.FILES, sha256, name=name, jar=True))
+    return tuple(uploads), tuple(inline.values())
+
+
+def _parse_return_files(request: RunRequest, runs: int) -> ReturnFiles | None:
+    """Return the files that each run is to return, with its share of the request's limits."""
+    requested = request.return_files
+    if not requested:
+        return None
+    patterns = () if isinstance(requested, bool) else requested
+    # The names of data files are normalized, but a program may write either form.
+    forms = {form for pattern in patterns for form in (pattern, unicodedata.normalize("NFC", pattern))}
+    return ReturnFiles(BYTES_MAX // runs, min(FILES_MAX, REQUEST_FILES_MAX // runs), tuple(sorted(forms)))
+
+
+def _add_tracing(program: Program, request: RunRequest) -> Program:
+    """Return the program with the request's `trace` among its options.
+
+    Raises:
+        HttpProblem: 422, the run would be graded, or the trace would reveal protected tests.
+    """
+    if request.trace is False:
+        return program
+    requested = request.trace if isinstance(request.trace, TraceAsked) else TraceAsked()
+    _refuse_grading(request)
+    if program.unit_tests is not None and program.unit_tests.protected:
+        raise invalid("$.unit_tests.protected", "a trace would reveal the tests: leave out one of the two")
+    if program.unit_tests is not None and not requested.test:
+        raise invalid("$.trace.test", "a trace has one unit test: name it, as in `BankTest.refusesOverdraft`")
+    if program.unit_tests is None and requested.test:
+        raise invalid("$.trace.test", "the request runs no unit tests: add `unit_tests`, or leave it out")
+    lines = tuple(TracedLine(int(each.line), each.file) for each in requested.lines)
+    tracing = Tracing(
+        int(requested.steps), requested.keep == "last", lines, requested.test, requested.typed_input
+    )
+    return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, trace=tracing))
+
+
+def _refuse_grading(request: RunRequest) -> None:
+    for name in JUDGING_FIELDS:
+        if getattr(request, name) is not UNSET:
+            raise invalid(f"$.{name}", "a traced run is never graded: leave it out; input goes in `stdin`")
+    tests = request.unit_tests
+    if isinstance(tests, UnitTestsAsked) and tests.variants is not UNSET:
+        raise invalid("$.unit_tests.variants", "a trace has one run: leave out one of the two")

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterable
+import re
+import unicodedata
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from http import HTTPStatus
 
 import attrs
@@ -22,6 +24,8 @@ from cluster.api.assist import (
     DiagnosticsResponse,
     SourceDiagnostic,
 )
+from cluster.api.schema_errors import quoted
+from cluster.api.schemas import RunRequest
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
@@ -29,14 +33,14 @@ from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import bearer
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.hints.finder import add_remedies
-from cluster.gateway.parsing.assist_request import match_name, parse_query
-from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.parsing.run_request import decode_json, json_of, program_of
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, Endpoint, within_quota
 from cluster.gateway.server.requests import body_of, sender_of
-from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Verdict
-from cluster.wire.queries import QueryResult
+from cluster.limits import Limits
+from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Source, Verdict
+from cluster.wire.queries import Cursor, Query, QueryResult
 
 PENDING_MAX = 256
 """Queries that wait for a response at one gateway."""
@@ -50,6 +54,8 @@ BUSY_CLIENTS = 50
 """Answers also have it while so many clients wait for this gateway's CPU (`net.reactor`)."""
 BYTES_PER_QUERY = 32 * 1024
 """A request counts towards the rate once more for each this many bytes, as larger projects cost more."""
+
+_AFTER_LINE_END = re.compile(r"(?<=\n)|(?<=\r)(?!\n)")
 
 
 @attrs.frozen
@@ -104,11 +110,14 @@ class AssistRoutes:
         asked, result = await self._query(request, DiagnosticsRequest)
         names = list(asked.files)
         found = tuple(
-            SourceDiagnostic(**msgspec.structs.asdict(each) | {"file": match_name(each.file, names) or ""})
+            SourceDiagnostic(**msgspec.structs.asdict(each) | {"file": _match_name(each.file, names) or ""})
             for each in result.diagnostics
         )
         hints = add_remedies(
-            (msgspec.structs.replace(each, file=match_name(each.file, names) or "") for each in result.hints),
+            (
+                msgspec.structs.replace(each, file=_match_name(each.file, names) or "")
+                for each in result.hints
+            ),
             self._context.node.view,
         )
         return self._reply(DiagnosticsResponse(found, result.truncated, hints or msgspec.UNSET))
@@ -175,3 +184,45 @@ def _unwrap(result: JobResult | Refusal) -> QueryResult:
     if result.verdict is Verdict.COMPILE_ERROR:
         raise invalid("$.files", result.message)
     raise Unavailable("no worker could analyze the sources in time: try again later", RETRY_S)
+
+
+# Turns a request for diagnostics or completions into a program with a query.
+
+
+def parse_query(request: DiagnosticsRequest, limits: Limits, maximum: Limits, source_bytes: int) -> Program:
+    """Build the program that a run of these files would compile, and add the query.
+
+    Raises:
+        HttpProblem: as `program_of` does; 422 for a cursor outside the sources.
+    """
+    run = RunRequest(files=request.files, java=request.java, libraries=request.libraries)
+    program = program_of(run, limits, maximum, source_bytes)
+    cursor = _find_cursor(request, program.sources) if isinstance(request, CompletionsRequest) else None
+    return msgspec.structs.replace(program, files=(), uploads=(), query=Query(cursor))
+
+
+def _match_name(name: str, names: Sequence[str]) -> str | None:
+    """Return the one of the names that is this one, if only in another Unicode normal form."""
+    if name in names:
+        return name
+    wanted = unicodedata.normalize("NFC", name)
+    return next((each for each in names if unicodedata.normalize("NFC", each) == wanted), None)
+
+
+def _find_cursor(request: CompletionsRequest, sources: Sequence[Source]) -> Cursor:
+    names = [source.name for source in sources]
+    if (name := _match_name(request.file, names)) is None:
+        raise invalid("$.file", f"{quoted(request.file)} is not among the sources in `files`")
+    number = names.index(name)
+    line = int(request.line)
+    column = int(request.column)
+    lines = _AFTER_LINE_END.split(sources[number].text.removeprefix("\ufeff"))
+    if line > len(lines):
+        raise invalid("$.line", f"the last line of {quoted(name)} is {len(lines)}")
+    if column > (last := _count_units(lines[line - 1].rstrip("\r\n")) + 1):
+        raise invalid("$.column", f"the last column of line {line} is {last}")
+    return Cursor(number, _count_units("".join(lines[: line - 1])) + column - 1)
+
+
+def _count_units(text: str) -> int:
+    return len(text.encode("utf-16-le", "replace")) // 2

@@ -4,13 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+import msgspec
+
 from cluster.core.jobs.worker.deadline import mark_expired
+from cluster.errors import RemoteProtocolError
 from cluster.java.compile.classfile import MalformedClass, parse
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.shared_runs import SharedRuns, prepare_sharing
 from cluster.java.judging.judge import Judge, judge_of
-from cluster.java.windows.pictures import reject_forged_pictures
+from cluster.java.vm.verdict import FORGED_RECORD
+from cluster.java.windows.png import inflate_rows, parse_png
 from cluster.java.windows.toolkit import provide_screen
 from cluster.wire.jobs import Compilation, JobResult, Run, Source, Stream, TestCase, Verdict
 
@@ -68,7 +72,7 @@ async def _run_tests(work: JobRun, judge: Judge, tests: SharedRuns) -> tuple[lis
         if run is None:
             return runs, len(runs)
         if run.windows:
-            run = await work.in_thread(reject_forged_pictures, run)
+            run = await work.in_thread(_reject_forged_pictures, run)
         runs.append(run)
         if cases and run.verdict is Verdict.TIME_LIMIT:
             work.report_timeout(run.name, run.stack or "")
@@ -121,3 +125,18 @@ def _build_result(
     decisive = decisive or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))
     outcome = JobResult(decisive.verdict, decisive.message, compilation, tuple(runs))
     return mark_expired(outcome, inputs) if outcome.verdict is Verdict.EXPIRED else outcome
+
+
+# Checks the pixels of a run's last pictures, which clients save as files or pass to other programs.
+
+
+def _reject_forged_pictures(run: Run) -> Run:
+    """Return the run, or a failed one without pictures if one of them does not decode; blocks."""
+    try:
+        for picture in run.windows or ():
+            inflate_rows(parse_png(picture.png))
+    except RemoteProtocolError:
+        if run.verdict is Verdict.OK:
+            run = msgspec.structs.replace(run, verdict=Verdict.RUNTIME_ERROR, message=FORGED_RECORD)
+        return msgspec.structs.replace(run, windows=())
+    return run

@@ -6,16 +6,18 @@ programs' user may read them. A library that lacks a jar is left out, and the ot
 
 from __future__ import annotations
 
+import contextlib
+import glob
 import hashlib
 import re
 import shutil
 import zipfile
+import zlib
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
 import attrs
 
-from cluster.java.host.jar_versions import read_version
 from cluster.java.host.packages import install_command, look_up
 from cluster.java.jdk.artifact_cache import (
     Artifact,
@@ -54,6 +56,12 @@ _VINTAGE_ENGINE = "org/junit/vintage/engine/VintageTestEngine.class"
 _PLATFORM_CLASS = re.compile(rb"org/junit/platform/[\w/$]+")
 _UNUSUAL = re.compile(r"[^A-Za-z0-9._+-]")
 """Characters that names of copies must not have: a colon, for one, would end an element of the class path."""
+
+_VERSION = r"\d{1,9}(?:\.\d{1,9}){1,4}(?:[.-][\w.-]{1,14})?"
+_POM = re.compile(r"META-INF/maven/[^/]+/([^/]+)/pom\.properties")
+_IN_POM = re.compile(rf"^version=({_VERSION})\s*$", re.MULTILINE | re.ASCII)
+_IN_MANIFEST = re.compile(rf"^Implementation-Version: ({_VERSION})\s*$", re.MULTILINE | re.ASCII)
+_IN_NAME = re.compile(rf"-({_VERSION})\.jar$", re.ASCII)
 
 
 @attrs.frozen
@@ -358,3 +366,31 @@ def _copy_with_manifest(jar: zipfile.ZipFile, manifest: bytes, copy: Path) -> No
             data = manifest if entry.filename == _MANIFEST else jar.read(entry)
             entry.extra = b""
             copied.writestr(entry, data)
+
+
+def read_version(jar: Path) -> str:
+    """Return the version that the jar or one of its file names states, or an empty string.
+
+    `Bundle-Version` does not count: in Debian's jars it is often out of date.
+
+    Raises:
+        OSError: the jar can't be read.
+        zipfile.BadZipFile: it is no jar.
+    """
+    real = jar.resolve(strict=True)
+    with zipfile.ZipFile(real) as archive:
+        # A jar that bundles its dependencies has their POMs too.
+        poms = filter(None, map(_POM.fullmatch, archive.namelist()))
+        places = [
+            (pom[0], _IN_POM) for pom in poms if _IN_NAME.sub("", real.name).removesuffix(".jar") == pom[1]
+        ]
+        for name, pattern in (*places, ("META-INF/MANIFEST.MF", _IN_MANIFEST)):
+            with contextlib.suppress(KeyError, zlib.error):
+                if found := pattern.search(archive.read(name).decode("latin-1")):
+                    return found[1]
+    # Debian's jars may state no version, but have a link that does.
+    links = sorted(real.parent.glob(f"{glob.escape(real.stem)}-[0-9]*.jar"))
+    for path in (real, jar, *(link for link in links if link.is_file() and link.samefile(real))):
+        if found := _IN_NAME.search(path.name):
+            return found[1]
+    return ""

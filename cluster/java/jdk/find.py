@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -13,14 +13,19 @@ import attrs
 
 from cluster.config import JavaSettings
 from cluster.errors import EnvironmentFault, HostExhausted
+from cluster.java.host.packages import list_names, look_up, this_release
 from cluster.java.jdk.commands import ask
 from cluster.java.jdk.discover import JAVA_MIN, newest_by_release
-from cluster.java.jdk.install_advice import install_advice
 from cluster.java.jdk.view import view_of
 from cluster.wire.runtimes import feature_release
 
 _HEADER = 4096
 """Bytes at the beginning of a program, among which is the name of its dynamic loader."""
+
+_NO_MUSL = (
+    "JDKs for the C library musl (Alpine Linux) are not supported: "
+    "use a distribution with glibc, such as Debian, which may also run in a container"
+)
 
 
 @attrs.frozen
@@ -191,3 +196,17 @@ def _version(root: Path) -> str:
     if found is None:
         raise EnvironmentFault(f"`{root}/bin/java -version` prints no version")
     return found[1]
+
+
+def install_advice(release: Mapping[str, str] | None = None) -> str:
+    """Return what to do where no JDK is usable: mostly, the command that installs the newest LTS release.
+
+    Args:
+        release: the variables of `/etc/os-release`; None: this host's.
+    """
+    release = this_release() if release is None else release
+    if "alpine" in list_names(release):
+        return _NO_MUSL
+    package = look_up("jdk", release)
+    command = f"{look_up('install', release)} {package}" if package else "install one from your distribution"
+    return f"{command} (or set java.home to a JDK's directory)"

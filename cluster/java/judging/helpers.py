@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+import re
 from collections.abc import Mapping
 
 import attrs
@@ -9,13 +11,12 @@ import msgspec
 
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
-from cluster.java.judging.helper_verdict import Judgement, judgement_of
-from cluster.java.judging.icpc_validator import FEEDBACK, FEEDBACK_FILES, FEEDBACK_FOLDER, judge_validator
+from cluster.java.judging.helper_verdict import MESSAGE_MAX, Judgement, failed, judge_failure, judgement_of
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
-from cluster.limits import HIGHEST, INPUT_MAX, Limits
+from cluster.limits import HIGHEST, INPUT_MAX, MIB, Limits
 from cluster.wire.features import has_large_input
-from cluster.wire.jobs import DataFile, Helper, Input, JobResult, Program, Run, Verdict
+from cluster.wire.jobs import DataFile, Helper, Input, JobResult, Program, ReturnFiles, Run, Verdict
 
 INPUT = "input.txt"
 OUTPUT = "output.txt"
@@ -23,6 +24,23 @@ ANSWER = "answer.txt"
 """Files in a helper's working directory: what the program was given, its output, and the right one."""
 
 _OF_THE_JOB = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
+
+ACCEPTED = 42
+REJECTED = 43
+
+FEEDBACK = "feedback/"
+_MESSAGES = ("judgemessage.txt", "teammessage.txt")
+_SCORE = "score.txt"
+_MULTIPLIER = "score_multiplier.txt"
+
+FEEDBACK_FOLDER = DataFile(FEEDBACK + _MESSAGES[0], b"")
+"""An empty file that makes the folder exist."""
+FEEDBACK_FILES = ReturnFiles(
+    32 * MIB, 4, tuple(FEEDBACK + name for name in (*_MESSAGES, _SCORE, _MULTIPLIER))
+)
+
+_NUMBER = re.compile(rb"[+-]?(\d{1,40}\.?\d{0,40}|\.\d{1,40})([eE][+-]?\d{1,3})?")
+_READ_BYTES = 64 * 1024
 
 
 @attrs.frozen
@@ -57,7 +75,7 @@ class HelperProgram:
     def judge(self, run: Run, output: bytes = b"") -> Judgement:
         """Return the judgement in the helper's run on a program's output."""
         if self.icpc:
-            return judge_validator(run, self.role)
+            return _judge_validator(run, self.role)
         return judgement_of(run, self.role, output, heard=self.role == "checker")
 
 
@@ -100,3 +118,33 @@ async def prepare(work: JobRun, helper: Helper, role: str) -> JobResult | Helper
         return compiled
     message = f"the {role} can't be started: {compiled.message}"
     return msgspec.structs.replace(compiled, verdict=Verdict.CHECKER_ERROR, message=message, runs=())
+
+
+# The calling convention of output validators in the ICPC problem package format.
+
+
+def _judge_validator(validator: Run, role: str) -> Judgement:
+    """Return the judgement of a validator, by its exit code and its feedback folder."""
+    code = judge_failure(validator, role, {ACCEPTED, REJECTED}, REJECTED)
+    if isinstance(code, Judgement):
+        return code
+    feedback = {file.name.removeprefix(FEEDBACK): file.data for file in validator.files}
+    texts = (*(feedback.get(name, b"") for name in _MESSAGES), validator.stderr)
+    lines = (line.strip() for text in texts for line in text[:_READ_BYTES].splitlines())
+    message = next(filter(None, lines), b"").decode("utf-8", "replace")[:MESSAGE_MAX]
+    if code == REJECTED:
+        return Judgement(Verdict.WRONG_ANSWER, message or f"the {role} says that the answer is wrong", 0.0)
+    for file in validator.files_omitted:
+        if file.name.removeprefix(FEEDBACK) not in _MESSAGES:  # a score may be lost
+            return failed(role, f"its feedback can't be read: {file.name}: {file.reason}")
+    numbers = {name: _parse_number(feedback[name]) for name in (_SCORE, _MULTIPLIER) if name in feedback}
+    part = numbers.get(_MULTIPLIER, 1.0)
+    if not math.isfinite(numbers.get(_SCORE, 0.0)):
+        return failed(role, f"{_SCORE} must have one number")
+    if not 0 <= part <= 1:
+        return failed(role, f"{_MULTIPLIER} must have one number from 0 to 1")
+    return Judgement(Verdict.OK, message, part, numbers.get(_SCORE))
+
+
+def _parse_number(text: bytes) -> float:
+    return float(text) if len(text) <= _READ_BYTES and _NUMBER.fullmatch(text.strip()) else math.nan

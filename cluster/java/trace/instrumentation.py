@@ -7,9 +7,10 @@ handler for the whole method would lose the line and the variables.
 
 from __future__ import annotations
 
+import re
 import struct
 from collections import defaultdict
-from collections.abc import Container, Sequence
+from collections.abc import Container, Iterator, Sequence
 
 import attrs
 
@@ -30,16 +31,17 @@ from cluster.java.compile.classfile import (
     read_attributes,
     run_steps,
 )
-from cluster.java.trace.lambdas import find_captures
 from cluster.java.trace.methods import (
     ATHROW,
     GOTOS,
+    INVOKEDYNAMIC,
     RETURNS,
     SWITCHES,
     MethodCode,
     Segment,
     Variable,
     find_body_start,
+    get_member_name,
     is_generated,
     read_method,
 )
@@ -70,6 +72,10 @@ _PROLOGUE = -1
 """The offset of the hook at a method's start: no jump to the first instruction repeats it."""
 _RETURNED = {"V": "", "B": "I", "S": "I", "L": _OBJECT, "[": _OBJECT}
 """The hook's parameter for each return type that it does not take as it is."""
+
+_GETFIELD = 0xB4
+_PARAMETER = re.compile(r"\[*(?:L[^;]*;|[A-Z])")
+_CAPTURED_FIELD = b"val$"
 
 
 @attrs.frozen
@@ -203,7 +209,7 @@ class _Instrumenter:
                 hooks.before[at] = self._encode_hook("onCatch", line, _THROWABLE)
             else:
                 hooks.before[at] = self._encode_hook("onLine", line, flags=_LOOP if at in steps.loops else 0)
-        for at, names in find_captures(method, self._pool):
+        for at, names in _find_captures(method, self._pool):
             text = self._constants.add_string(_encode_names(names))
             hooks.after[at] = self._encode_call("onLambda", _OBJECT, text, "Ljava/lang/String;")
         for at in steps.resumptions:
@@ -271,3 +277,40 @@ def _encode_names(names: Sequence[str]) -> bytes:
     """Join names in the JVM's modified UTF-8, which encodes each half of a surrogate pair."""
     data = ";".join(names).encode("utf-16-be", "surrogatepass")
     return "".join(chr(unit) for (unit,) in struct.iter_unpack(">H", data)).encode(errors="surrogatepass")
+
+
+# Finds the names of the variables that lambdas capture; the JVM calls their fields `arg$1` and so on.
+
+
+def _find_captures(method: MethodCode, pool: Pool) -> Iterator[tuple[int, list[str]]]:
+    """Yield the offset at which each capturing lambda is created, and the names of its fields in order."""
+    offsets = list(method.instructions)
+    for index, at in enumerate(offsets):
+        code = method.instructions[at]
+        if code[0] != INVOKEDYNAMIC:
+            continue
+        _name, descriptor = pool.signatures[pool.call_signatures[int.from_bytes(code[1:3])]]
+        parameters, _, result = pool.text(descriptor)[1:].partition(")")
+        count = len(_PARAMETER.findall(parameters))
+        if count and result.startswith("L") and result != "Ljava/lang/String;":
+            yield at, _name_arguments(method, offsets[max(index - 2 * count, 0) : index], count, pool)
+
+
+def _name_arguments(method: MethodCode, preceding: list[int], count: int, pool: Pool) -> list[str]:
+    """javac loads each from a variable or from a field of a local class, except the `x` of `x::method`."""
+    names: list[str] = []
+    while preceding and len(names) < count:
+        at = preceding.pop()
+        code = method.instructions[at]
+        if code[0] == _GETFIELD and (field := get_member_name(code, pool)).startswith(_CAPTURED_FIELD):
+            names.append(field.removeprefix(_CAPTURED_FIELD).decode(errors="replace"))
+            del preceding[-1:]
+            continue
+        slot = method.find_loaded_slot(at)
+        if slot is None:
+            break
+        found = (each.name for each in method.variables if each.slot == slot and each.start <= at < each.end)
+        names.append(next(found, f"captured {count - len(names)}"))
+    if count == 1 and not names:
+        return ["receiver"]
+    return [f"captured {number + 1}" for number in range(count - len(names))] + names[::-1]

@@ -9,9 +9,11 @@ Everything but `retain` and `release` may block, and is called in threads.
 from __future__ import annotations
 
 import fcntl
+import io
 import os
 import secrets
 import shutil
+import struct
 import zipfile
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Iterator
@@ -22,7 +24,6 @@ from threading import Lock
 import attrs
 
 from cluster.java.uploads.jar_contents import prepare_jar
-from cluster.java.uploads.warmup_jar import build_warmup_jar
 from cluster.limits import MIB
 
 INSIDE_JARS = "/run/jars"
@@ -37,6 +38,11 @@ _NOT_LISTABLE = 0o311
 """Also for the owner: programs run as this user unless the node is root, and their mount is read-only."""
 _MIN_BYTES = 64 * 1024
 """Minimum size charged for a jar, which bounds their number."""
+
+_CLASS = "javacluster/warmup/Empty"
+"""The class that `Warmup.java` loads."""
+_ENTRIES = 3000
+"""Above the number of calls after which the JIT compiles a method."""
 
 
 @attrs.define
@@ -158,7 +164,7 @@ class JarCache:
     def _write_warmup_jar(self) -> None:
         path, new = (self._directory / name / _WARMUP for name in (_MOUNTED, _CACHED))
         if not path.exists():
-            new.write_bytes(build_warmup_jar())
+            new.write_bytes(_build_warmup_jar())
             new.chmod(0o444)
             new.rename(path)
 
@@ -269,3 +275,28 @@ def _remove(directory: Path) -> None:
     with suppress(OSError):
         (directory / _MOUNTED).chmod(0o700)
     shutil.rmtree(directory, ignore_errors=True)
+
+
+# Builds the jar that waiting JVMs open as a warm-up step.
+#
+# A JVM indexes every entry of a jar when it opens it. Interpreted, that takes longer than a small program;
+# once the JIT has compiled it, a fraction of that. The warm-up uses no request's jar, so it reveals none.
+
+
+def _build_warmup_jar() -> bytes:
+    """Return a jar with a manifest, one class and many empty entries."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as jar:
+        jar.writestr("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\r\n\r\n")
+        jar.writestr(f"{_CLASS}.class", _build_class())
+        for number in range(_ENTRIES):
+            jar.writestr(zipfile.ZipInfo(f"javacluster/warmup/entries/of/usual/length/{number}"), "")
+    return packed.getvalue()
+
+
+def _build_class() -> bytes:
+    """Return the class file of an empty public class (JVMS 4.1)."""
+    constants = b""
+    for index, name in ((1, _CLASS.encode()), (3, b"java/lang/Object")):
+        constants += struct.pack(">BH", 1, len(name)) + name + struct.pack(">BH", 7, index)
+    return struct.pack(">IHHH", 0xCAFEBABE, 0, 61, 5) + constants + struct.pack(">7H", 0x21, 2, 4, 0, 0, 0, 0)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import random
+import socket
+import struct
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from ipaddress import ip_address
@@ -23,6 +25,7 @@ from twisted.internet.interfaces import (
 )
 from twisted.internet.protocol import ServerFactory
 from twisted.internet.ssl import CertificateOptions
+from twisted.internet.tcp import Connection
 from twisted.logger import Logger
 from twisted.protocols.tls import TLSMemoryBIOFactory
 from twisted.python.failure import Failure
@@ -45,11 +48,10 @@ from cluster.ids import NodeId, Role
 from cluster.limits import JOINED_MAX
 from cluster.net.tcp_listen import limit_accepts
 from cluster.net.throttled_log import ThrottledLog
-from cluster.net.tls.connection import Channel
+from cluster.net.tls.connection import KEEPALIVE_IDLE_S, KEEPALIVE_INTERVAL_S, Channel
 from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
 from cluster.net.tls.refusal import REISSUE
-from cluster.net.tls.silence import SILENCE_MAX_S, measure_silence_s
 from cluster.net.udp.addresses import is_ip_address
 from cluster.wire.messages import Frame
 
@@ -78,6 +80,12 @@ CONNECT_S = 2.0
 
 
 FindAddress = Callable[[NodeId], str | None]
+
+SILENCE_MAX_S = KEEPALIVE_IDLE_S + KEEPALIVE_INTERVAL_S
+"""After this long, a keepalive probe or sent bytes have stayed unacknowledged."""
+
+_RECEPTION_TIMES = struct.Struct("=52xII")
+"""`tcpi_last_data_recv` and `tcpi_last_ack_recv` of Linux's `struct tcp_info`."""
 
 
 @implementer(IStreamClientEndpoint)
@@ -499,3 +507,19 @@ class Channels:
             return
         if dialling is not None and dialling.channel is channel:
             self._on_dial_failed(dialling, reason, fault)
+
+
+# Finds a dead channel before the kernel does, as after a firewall has forgotten its connections (W2).
+#
+# The kernel's keepalive makes the other host send something every few seconds, whatever its node is doing. So
+# a paused node or a long transfer is not silent here.
+
+
+def measure_silence_s(channel: Channel) -> float:
+    """Return for how long neither data nor an acknowledgement has arrived; 0 without an open socket."""
+    transport: object = channel.transport.transport
+    if not isinstance(transport, Connection) or not transport.connected:
+        return 0.0
+    info = transport.getHandle().getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _RECEPTION_TIMES.size)
+    since_data_ms, since_ack_ms = _RECEPTION_TIMES.unpack(info)
+    return float(min(since_data_ms, since_ack_ms)) / 1000

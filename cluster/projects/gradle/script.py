@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import posixpath
 import re
+import tomllib
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import attrs
 
 from cluster.projects.boundary import is_readable
 from cluster.projects.checkstyle import CONFIG_DIRECTORY, ROOT
-from cluster.projects.dependencies import PARENTS_MAX, DependencyError
+from cluster.projects.dependencies import (
+    PARENTS_MAX,
+    Dependency,
+    DependencyError,
+    check_size,
+    parse_coordinate,
+)
 from cluster.projects.files import name_file, read_entries, read_optional, read_text
-from cluster.projects.gradle.catalog import read_catalog
 from cluster.projects.gradle.lexer import SPACE, Node, group_brackets, split_script
 from cluster.projects.gradle.values import VALUE_MAX, Evaluator, NotConstant, Unknown, Value
 
@@ -274,3 +280,54 @@ def read_script(file: Path, root: Path) -> Script:
         r"/gradle-(\d[\d.]*)", read_optional(top / "gradle/wrapper/gradle-wrapper.properties")
     )
     return Script(files, properties, catalog, name_file(file.parent, top), release[1] if release else "")
+
+
+# Reads a Gradle version catalog, `gradle/libs.versions.toml`.
+
+
+def read_catalog(text: str) -> dict[str, str | tuple[str, ...]]:
+    """Map accessors, such as `libs.junit`, to coordinates and versions. Rich versions are left out.
+
+    Raises:
+        DependencyError: the text is no catalog.
+    """
+    check_size(text, "libs.versions.toml")
+    try:
+        catalog = tomllib.loads(text.lstrip("\ufeff"))
+        versions = catalog.get("versions", {})
+        libraries = {
+            _accessor("libs", alias): str(dependency)
+            for alias, entry in catalog.get("libraries", {}).items()
+            if (dependency := _read_library(entry, versions))
+        }
+        entries: dict[str, str | tuple[str, ...]] = {
+            _accessor("libs.versions", alias): each
+            for alias, each in versions.items()
+            if isinstance(each, str)
+        }
+        for alias, members in catalog.get("bundles", {}).items():
+            accessors = [_accessor("libs", member) for member in members]
+            if all(accessor in libraries for accessor in accessors):
+                entries[_accessor("libs.bundles", alias)] = tuple(libraries[name] for name in accessors)
+    except (tomllib.TOMLDecodeError, AttributeError, KeyError, TypeError, RecursionError) as error:
+        raise DependencyError(f"libs.versions.toml is not a version catalog ({error}): correct it") from error
+    return entries | libraries
+
+
+def _accessor(prefix: str, alias: str) -> str:
+    return f"{prefix}.{re.sub('[-_]', '.', alias)}"
+
+
+def _read_library(entry: Any, versions: dict[str, Any]) -> Dependency | None:
+    if not isinstance(entry, str):
+        version = entry.get("version", "")
+        if isinstance(version, dict) and "ref" in version:
+            version = versions[version["ref"]]
+        if not isinstance(version, str):
+            return None
+        module = entry.get("module") or f"{entry['group']}:{entry['name']}"
+        entry = f"{module}:{version}".removesuffix(":")
+    try:
+        return parse_coordinate(entry, needs_version=False)
+    except DependencyError:
+        return None

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.cli.tail import OVERLAP, followed
+from cluster.cli.status import OVERLAP, followed
 
 
 def test_a_log_is_followed_by_polling_its_tail(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -15,7 +15,7 @@ def test_a_log_is_followed_by_polling_its_tail(monkeypatch: pytest.MonkeyPatch) 
         return next(ends)
 
     naps: list[float] = []
-    monkeypatch.setattr("cluster.cli.tail.time.sleep", naps.append)
+    monkeypatch.setattr("cluster.cli.status.time.sleep", naps.append)
     told = followed(tail, 2)
     assert [next(told) for _line in range(6)] == ["b", "b", "c", "b", "x", "y"]
     assert (asked, len(naps)) == ([OVERLAP] * 4, 3)

@@ -8,15 +8,15 @@ an outcome, not an HTTP status.
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
 from typing import Any
 
 import msgspec
 
-from cluster.api.schemas import FILES_MAX, MEMORY_MIN, STDIN_MAX
+from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.java_options import read_options
-from cluster.gateway.compat.jobe.runargs import split_runargs
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.submitted_files import is_source_name, size_error, support_of
 from cluster.gateway.core_bridge import JobResponse
@@ -88,6 +88,13 @@ _PARAMETERS = (*_LIMITS, *_ROUTING, "compileargs", "interpreterargs", "runargs",
 _FILE_ID = re.compile(r"[A-Za-z0-9]{8,128}")
 _FILE_NAME = re.compile(r"[A-Za-z0-9._-]+")
 _BAD_NAME = re.compile(r"""[<>:"/\\|?*\x00-\x1f\x7f\xa0\xad#\[\]@!$&'()+,;=\s{}^~`]|^[.-]|^$""")
+
+TEXT_MAX = 128 * 1024
+"""Characters of all arguments: Linux allows no longer command for `sh -c`."""
+
+_QUOTED = re.compile(r"""\\.|'[^']*'?|"(?:\\.|[^"\\])*"?""", re.DOTALL)
+_ESCAPED_EXPANSION = re.compile(r"\\(.)", re.DOTALL)
+_SHELL_SYNTAX = re.compile(r"[$`<>|&;()*?\n]|(?:^|\s)[#~]")
 
 
 class JobeError(Exception):
@@ -379,3 +386,36 @@ def _clean(data: bytes) -> str:
     except UnicodeDecodeError:
         slices = (data[at : at + CHUNK_BYTES] for at in range(0, len(data), CHUNK_BYTES))
         return "".join(part.decode("latin-1").translate(_ESCAPED) for part in slices)
+
+
+# Jobe's `runargs`: it joins them with spaces, and `sh` splits the result into arguments.
+
+
+def split_runargs(given: object, ignored: Ignored) -> tuple[str, ...]:
+    """Split at white space and remove quotes. Other shell syntax stays text, and is reported.
+
+    Raises:
+        ValueError: the arguments cannot be passed; the message completes "The runargs ...".
+    """
+    words = given if isinstance(given, list) else [] if given is None else [given]
+    text = " ".join(map(str, words[: ARGS_MAX + 1]))
+    too_large = ValueError("are too many, too long, or hold a NUL")
+    if len(words) > ARGS_MAX or len(text) > TEXT_MAX or "\0" in text:
+        raise too_large
+    try:
+        args = tuple(shlex.split(_QUOTED.sub(_unescape_expansions, text)))
+    except ValueError:
+        ignored("unbalanced quotes in runargs")
+        args = tuple(map(str, words))
+    if len(args) > ARGS_MAX or any(len(arg) > ARG_CHARACTERS_MAX for arg in args):
+        raise too_large
+    if _SHELL_SYNTAX.search(_QUOTED.sub("_", text)):
+        ignored("shell syntax in runargs")
+    return args
+
+
+def _unescape_expansions(quoted: re.Match[str]) -> str:
+    """Remove the backslash before a dollar or a backtick in double quotes, which `shlex` would keep."""
+    if not quoted[0].startswith('"'):
+        return quoted[0]
+    return _ESCAPED_EXPANSION.sub(lambda pair: pair[1] if pair[1] in "$`" else pair[0], quoted[0])

@@ -2,27 +2,25 @@
 
 from __future__ import annotations
 
+import base64
 import binascii
+import posixpath
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import msgspec
 
 from cluster.api.protection import NEEDS_PROTECTION
+from cluster.api.returned_files import BYTES_MAX, describe_omission, is_valid_name
+from cluster.api.returned_files import FILES_MAX as FETCHED_FILES_MAX
 from cluster.api.schemas import API_NAME, FILES_MAX, MEMORY_MIN, STDIN_MAX, ApiNames, OnForbidden
 from cluster.gateway.compat.main_source import MAIN, name_source
 from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion import junit
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
-from cluster.gateway.compat.sandboxfusion.fetched_files import (
-    describe_omissions,
-    encode_files,
-    request_files,
-    resolve_names,
-)
 from cluster.gateway.compat.submitted_files import size_error, sort_contents
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.parsing.data_files import InvalidFiles
+from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.parsing.protection_request import add_default_trust
@@ -38,6 +36,7 @@ from cluster.wire.jobs import (
     Options,
     Program,
     Refusal,
+    ReturnFiles,
     Run,
     Source,
     Support,
@@ -76,6 +75,8 @@ _TWO_SUITES = (
 )
 _NO_MAIN = f"there is no class {MAIN}, and several have a main method: call the one with the checks {MAIN}"
 _EARLY_EXIT = "main did not return: the program exited with status 0, so later checks did not run"
+
+_WORKING_DIRECTORY = "/tmp/"  # noqa: S108 (inside the sandbox)
 
 
 class Unprocessable(Exception):
@@ -201,7 +202,7 @@ def call_of(
         tuple(source for source in contents.sources if source not in compiled),
         tuple(file for file in contents.files if file.name.endswith(_BINARIES)),
     )
-    fetched = {} if tested else resolve_names(asked.fetch_files)
+    fetched = {} if tested else _resolve_names(asked.fetch_files)
     program = Program(
         tuple(compiled),
         inputs=(Input((), stdin),),
@@ -210,7 +211,7 @@ def call_of(
         options=Options() if tested else Options(assertions=True, expected_class=MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
-        return_files=request_files(fetched),
+        return_files=_request_files(fetched),
     )
     if protected:
         program = _protect(program, asked, contents.sources)
@@ -378,7 +379,7 @@ def answer_of(response: JobResponse, call: Call) -> Answer:
         junit.describe_reasons(result),
         junit.describe_names(result, counted),
         _output_limit_message(result, counted),
-        describe_omissions(result),
+        _describe_omissions(result),
     )
     return Answer(
         status=SUCCESS if good else FAILED,
@@ -485,3 +486,43 @@ def skipped_classes(response: JobResponse, call: Call) -> list[str]:
     tests = response.result.unit_tests
     counted = {test.test_class for test in junit.select_tests(tests, call.test_classes)}
     return [test.test_class for test in tests if test.test_class not in counted]
+
+
+# Translates SandboxFusion's `fetch_files` to returned files, and back.
+
+
+def _resolve_names(names: Iterable[str]) -> dict[str, str]:
+    """Return the relative path for each name that can be fetched, up to the limit on their number."""
+    paths: dict[str, str] = {}
+    for name in names:
+        if len(paths) == FETCHED_FILES_MAX:
+            break
+        if len(name) > PATH_MAX:
+            continue
+        path = posixpath.normpath(posixpath.join(_WORKING_DIRECTORY, name)).removeprefix(_WORKING_DIRECTORY)
+        if is_valid_name(path):
+            paths[name] = path
+    return paths
+
+
+def _request_files(paths: Mapping[str, str]) -> ReturnFiles | None:
+    """Return what the worker is to collect."""
+    return ReturnFiles(BYTES_MAX, FETCHED_FILES_MAX, tuple(sorted(set(paths.values())))) if paths else None
+
+
+def encode_files(outcome: JobResult, paths: Mapping[str, str]) -> dict[str, str]:
+    """Return the files in base64, by their names in the request; missing ones are left out, as there."""
+    found = {file.name: file.data for run in outcome.runs for file in run.files}
+    free = BYTES_MAX  # several names may stand for one file
+    encoded = {}
+    for name, path in paths.items():
+        if path in found and len(found[path]) <= free:
+            free -= len(found[path])
+            encoded[name] = base64.b64encode(found[path]).decode()
+    return encoded
+
+
+def _describe_omissions(outcome: JobResult) -> str:
+    """Return the message about files that exist but are not returned; empty if there are none."""
+    omitted = [describe_omission(file) for run in outcome.runs for file in run.files_omitted]
+    return f"not fetched: {'; '.join(omitted)}" if omitted else ""

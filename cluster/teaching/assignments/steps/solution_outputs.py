@@ -6,6 +6,7 @@ Afterwards each test has its expected output, so an exercise needs no solution.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 import attrs
@@ -13,13 +14,18 @@ import attrs
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.lexer import strip_code
+from cluster.teaching.assignments.cases import CaseFiles, select_programs
 from cluster.teaching.assignments.steps import main_classes, solution_checks
-from cluster.teaching.assignments.steps.constant_outputs import check_input_matters
-from cluster.teaching.assignments.steps.file_settings import review_files
-from cluster.teaching.assignments.steps.given_outputs import decode_outputs
+from cluster.teaching.assignments.steps.file_settings import find_file_settings, review_files
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
 from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
-from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
+from cluster.teaching.assignments.steps.solution_runs import (
+    Solution,
+    SolutionRun,
+    check_finished,
+    clear_expected,
+    count_passed,
+)
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
 from cluster.teaching.scoring.model.paths import normalize_path
@@ -27,7 +33,14 @@ from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import decode_output
-from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts
+from cluster.teaching.scoring.points.dialogs import offer_dialogs
+from cluster.teaching.scoring.points.legacy_text import (
+    convert_expected,
+    convert_text,
+    expects_legacy_text,
+    is_legacy,
+)
+from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts, shorten
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 RUNS = 2
@@ -73,7 +86,7 @@ def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[A
     assignment = _locate_prompts(assignment)
     doubts = [(yield from review_files(assignment, solution))]
     if not list_doubts(filter(None, doubts), assignment.settings):  # else the results may be in those files
-        doubts.append((yield from check_input_matters(assignment, solution)))
+        doubts.append((yield from _check_input_matters(assignment, solution)))
     return assignment.with_warnings(*filter(None, doubts), *_doubt_sources(assignment, solution))
 
 
@@ -209,3 +222,82 @@ def _locate_prompts(assignment: Assignment) -> Assignment:
 def _read_printed(case: Case) -> str:
     output = decode_output(case.expected or b"")
     return Outcome.read(output).printed if case.call else output
+
+
+def _check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[Doubt | None]:
+    """Return a doubt if the solution has the same output as without any input, such as its usage."""
+    by_main_class: dict[str, list[Case]] = defaultdict(list)
+    for case in assignment.cases:
+        if not (case.call or assignment.checker) and None not in case.expected_outputs:
+            by_main_class[case.main_class].append(case)
+    for cases in by_main_class.values():
+        with_input = [case for case in cases if case.is_derived and case.stdin.strip()]
+        if not with_input or len(set(map(_strip_outputs, cases))) > 1:
+            continue
+        example = with_input[0]
+        (control,) = yield from solution.run(assignment, [clear_expected(attrs.evolve(example, stdin=b""))])
+        check_finished([control])
+        outputs = _strip_outputs(example)
+        if control.result.verdict != Verdict.OK or _strip_outputs(control.complete_case()) != outputs:
+            continue  # equal outputs may be right, as if the answer to each input is `yes`
+        names = abbreviate([case.name for case in with_input])
+        text = shorten(" ".join(decode_output(b" ".join(outputs)).split())) or "nothing"
+        answers = (
+            *offer_dialogs(assignment.settings, solution.texts),
+            Answer("Add an input that changes its output"),
+            confirm(f"the input of {example.name} has no effect", "Programs need not read their input"),
+        )
+        doubt = Doubt(f"the solution's output is the same for {names} as without any input ({text})", answers)
+        return (yield from find_file_settings(assignment, solution)) or doubt
+    return None
+
+
+def _strip_outputs(case: Case) -> tuple[bytes, ...]:
+    return tuple((output or b"").strip() for output in case.expected_outputs)
+
+
+def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[Assignment]:
+    """Return the assignment with expected texts as programs write them: in UTF-8, and with line feeds.
+
+    A task may ask for exactly the saved bytes. The solution shows that by writing them. Without a solution,
+    both forms pass.
+    """
+    files = CaseFiles(assignment)
+    cases = [
+        case
+        for case in select_programs(assignment.cases)
+        if files.get_outputs(case) and expects_legacy_text(case)
+    ]
+    if not cases:
+        return assignment
+    has_judge = assignment.checker or assignment.interactor
+    if solution:
+        if has_judge or count_passed(assignment, (yield from solution.run(assignment, cases))):
+            return assignment
+        return assignment.with_cases(map(_convert_with_input, cases))
+    if not has_judge and _can_accept_both(assignment, cases):
+        return assignment.with_cases(
+            attrs.evolve(convert_expected(each), converts_output=True) for each in cases
+        )
+    paths = [path for case in cases for path in files.get_outputs(case)]
+    return assignment.with_warnings(
+        Doubt(
+            f"{abbreviate(paths)} is not UTF-8 with line feeds, and programs must write the same bytes",
+            (
+                Answer("Save the tests' files as UTF-8 with line feeds"),
+                confirm(f"bytes of {paths[0]}", "The task asks for these bytes"),
+            ),
+        )
+    )
+
+
+def _can_accept_both(assignment: Assignment, cases: Sequence[Case]) -> bool:
+    """Whether the teacher allows any deviation, and a gateway returns the whole outputs for a review."""
+    is_exact = assignment.settings.comparison.mode == "exact"
+    return not is_exact and all(len(case.expected or b"") <= OUTPUT_MAX // 2 for case in cases)
+
+
+def _convert_with_input(case: Case) -> Case:
+    """Convert the input too: the same editor has saved it, and the output may repeat its text."""
+    stdin = convert_text(case.stdin) if is_legacy(case.stdin) else case.stdin
+    return attrs.evolve(convert_expected(case), stdin=stdin)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
@@ -11,14 +12,15 @@ import attrs
 from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
+from cluster.limits import MIB
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.files import FILE_MAX
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import baseline
-from cluster.teaching.scoring.points.data_size import describe_data_size
 from cluster.teaching.scoring.points.helper_classes import select_students_code
 from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.protection import (
@@ -317,3 +319,23 @@ def _may_change_results(used: Policy, learned: Policy) -> bool:
     if used.is_protected:
         return learned != used
     return learned.namesakes != used.namesakes
+
+
+def describe_data_size(assignment: Assignment) -> list[str]:
+    """Return the size of the data files and the remedies; nothing if there are no data files."""
+    sizes: Counter[str] = Counter()
+    for file in assignment.data:
+        folder, slash, name = file.paths[-1].rpartition("/")
+        place = f"{folder}/" if slash else name
+        sizes[file.module + place] += len(file.content)
+    if not sizes:
+        return []
+    largest = ", ".join(f"{place} ({size / MIB:.1f} MiB)" for place, size in sizes.most_common(3))
+    remedy = "grade the assignment in parts, each with some tests and only their data"
+    if sizes.total() < FILE_MAX:
+        remedy = f"raise the gateway's `gateway.request_bytes`, up to {FILE_MAX // MIB} MiB, or {remedy}"
+    return [
+        f"its data files have {sizes.total() / MIB:.1f} MiB; the largest are {largest}",
+        "list those that no test reads under `leave_out` in assignment.yml",
+        f"if the tests read them all, {remedy}",
+    ]

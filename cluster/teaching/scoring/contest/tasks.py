@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import hashlib
+import json
 from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, cast
@@ -11,11 +13,13 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.requests import (
+    UPLOAD_MIN,
     Content,
     Explicit,
     Uploads,
     create_test,
     drop_unsupported,
+    encode_data,
     encode_files,
     merge,
 )
@@ -23,20 +27,21 @@ from cluster.api.schemas import (
     STDIN_MAX,
     TESTS_MAX,
     CompareAsked,
+    DataAsked,
     HelperAsked,
     LimitsAsked,
     RunRequest,
     TestInput,
+    Uploaded,
 )
+from cluster.api.uploads import PART_BYTES
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path, find_main_classes
-from cluster.teaching.scoring.contest.file_io import LAUNCHER, write_launcher
 from cluster.teaching.scoring.contest.interaction import Interaction
 from cluster.teaching.scoring.contest.native import NativeValidator
 from cluster.teaching.scoring.contest.review import TIME_MARGIN, Review
-from cluster.teaching.scoring.contest.uploads import Parts, hash_parts
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.files import File
@@ -45,6 +50,41 @@ from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.rubric import may_share_jvm
 from cluster.teaching.scoring.tasks.options import choose_comparison, choose_java
 from cluster.teaching.scoring.tasks.task import NAME_MAX, Task, encode_unnamed, hash_json, select_sources
+
+LAUNCHER = "JavaclusterFileLauncher"
+
+_SOURCE = """import java.io.*;
+import java.lang.reflect.*;
+import java.nio.file.*;
+public class %(launcher)s {
+    public static void main(String[] args) throws Throwable {
+        String input = %(input)s, output = %(output)s;
+        if (!input.isEmpty()) {
+            Files.copy(System.in, Paths.get(input), StandardCopyOption.REPLACE_EXISTING);
+            System.setIn(new ByteArrayInputStream(new byte[0]));
+        }
+        if (!output.isEmpty()) {
+            PrintStream judged = System.out;
+            System.setOut(System.err);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                try {
+                    Files.copy(Paths.get(output), judged);
+                } catch (IOException error) {
+                    judged.println("(no file " + output + ")");
+                }
+                judged.flush();
+            }));
+        }
+        Method main = Class.forName(%(main)s).getDeclaredMethod("main", String[].class);
+        main.setAccessible(true);
+        try {
+            main.invoke(null, (Object) args);
+        } catch (InvocationTargetException error) {
+            throw error.getCause();
+        }
+    }
+}
+"""
 
 
 @attrs.frozen
@@ -88,7 +128,7 @@ class Tasks:
         self._may_share_jvm = may_share_jvm(assignment, secret)
         self.parts = Parts()
         self._included = self._encode_files(problem.included)
-        native = [{n: hash_parts(f) for n, f in each.files.items()} for each in problem.native_validators]
+        native = [{n: _hash_parts(f) for n, f in each.files.items()} for each in problem.native_validators]
         self._identity = hash_json([environment.identity, native])
         jars = {name: self.parts.add_jar(name, data) for name, data in assignment.jars.items()}
         self._common = RunRequest(
@@ -128,7 +168,7 @@ class Tasks:
         uses_files = problem.input_file or problem.output_file
         main_class = self._settings.common_main_class or main_class or _choose_main_class(provided)
         if uses_files and (main_class := main_class or _choose_main_class(contents.sources)):
-            launcher = write_launcher(main_class, problem.input_file, problem.output_file)
+            launcher = _write_launcher(main_class, problem.input_file, problem.output_file)
             files[LAUNCHER + ENDING] = launcher
             main_class = LAUNCHER
         return Program(files, main_class, self._may_share_jvm and not is_timed, uploads, time_limit_s)
@@ -175,7 +215,7 @@ class Tasks:
         """Return the hashes of the files that only a native validator reads."""
         if not self._validators:
             return []
-        return [*hash_parts(test.answer), *([hash_parts(test.input)] if self._problem.interactive else [])]
+        return [*_hash_parts(test.answer), *([_hash_parts(test.input)] if self._problem.interactive else [])]
 
     def _split(self, indexes: Sequence[int]) -> Iterator[list[int]]:
         """Divide tests into requests. Those of one request share flags, files and the limit on output."""
@@ -239,3 +279,68 @@ def _choose_main_class(sources: Mapping[str, str]) -> str:
     if classes:
         raise JobError(f"{abbreviate(classes)} all have `main`: set `main_class` in assignment.yml")
     return ""
+
+
+# Connects a program that reads and writes named files to the input and output of a test.
+
+
+def _write_launcher(main_class: str, input_file: str, output_file: str) -> str:
+    """Return the source of a class that starts `main_class`. An empty name keeps the standard stream."""
+    literals = {"main": main_class, "input": input_file, "output": output_file}
+    return _SOURCE % {"launcher": LAUNCHER, **{key: json.dumps(text) for key, text in literals.items()}}
+
+
+# Turns the files of a package into request fields. Large files are uploaded in parts, read on demand.
+
+
+class Parts(Mapping[str, bytes]):
+    """Uploads by their hashes. Only the part that is asked for is in memory."""
+
+    def __init__(self) -> None:
+        self._places: dict[str, tuple[File, int]] = {}
+        self._references: dict[File, DataAsked | Uploaded] = {}
+
+    def add(self, file: File) -> Content | Uploaded:
+        """Return what stands for a test's input or output in a request."""
+        if file.size < UPLOAD_MIN:
+            return encode_data(file.read())
+        if file not in self._references:
+            hashes = tuple(_hash_parts(file))
+            self._places |= {digest: (file, index * PART_BYTES) for index, digest in enumerate(hashes)}
+            self._references[file] = Uploaded(hashes) if len(hashes) > 1 else DataAsked(sha256=hashes[0])
+        return self._references[file]
+
+    def add_data(self, file: File) -> Content:
+        """Return what stands for a data file. The gateway refuses one that needs several parts."""
+        return cast(Content, self.add(file))
+
+    def add_jar(self, name: str, data: bytes) -> DataAsked:
+        """Return what stands for a jar."""
+        return cast(DataAsked, self.add(File.of(name, data)))
+
+    @property
+    def size(self) -> int:
+        """The bytes of all parts."""
+        return sum(min(PART_BYTES, file.size - offset) for file, offset in self._places.values())
+
+    def __getitem__(self, digest: str) -> bytes:
+        """Read a part."""
+        file, offset = self._places[digest]
+        return next(file.stream(PART_BYTES, offset), b"")
+
+    def __contains__(self, digest: object) -> bool:
+        """Whether there is such a part, without reading it."""
+        return digest in self._places
+
+    def __iter__(self) -> Iterator[str]:
+        """Iterate over the hashes."""
+        return iter(self._places)
+
+    def __len__(self) -> int:
+        """Return the number of parts."""
+        return len(self._places)
+
+
+def _hash_parts(file: File) -> list[str]:
+    """Return the SHA-256 of each part of a file."""
+    return [hashlib.sha256(part).hexdigest() for part in file.stream(PART_BYTES)]

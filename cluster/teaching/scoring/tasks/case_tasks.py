@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from itertools import compress
 
@@ -29,7 +29,7 @@ from cluster.api.schemas import (
     TestInput,
 )
 from cluster.limits import MIB
-from cluster.source.declarations import list_classes
+from cluster.source.declarations import find_identifiers, list_classes
 from cluster.teaching.scoring.model.assignment import (
     ANY_FILE,
     Assignment,
@@ -41,15 +41,16 @@ from cluster.teaching.scoring.model.assignment import (
 )
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.scheme import Launch
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.teaching.scoring.points.java_names import collect_words, strip_nested
 from cluster.teaching.scoring.points.output_files import can_share_job
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import list_hidden_cases, may_share_jvm
 from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.call_sources import find_class
 from cluster.teaching.scoring.tasks.case_job import CaseJob, PreparedCase, Program
-from cluster.teaching.scoring.tasks.folder_runs import creates_folders, run_either_way
 from cluster.teaching.scoring.tasks.options import choose_comparison, choose_display
-from cluster.teaching.scoring.tasks.output_checker import create_checker
+from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
 from cluster.teaching.scoring.tasks.runners import find_unstarted_runners
 from cluster.teaching.scoring.tasks.task import (
     NAME_MAX,
@@ -63,6 +64,36 @@ from cluster.teaching.scoring.tasks.visible_part import find_given
 
 INPUT_FILES_BYTES = 4 * MIB
 """Bytes of the input files of one job: each run gets all of them. A larger file has a job of its own."""
+
+_FOLDER_MAKERS = frozenset({"mkdir", "mkdirs", "createDirectory", "createDirectories"})
+_CRASH = Verdict.RUNTIME_ERROR
+_FOLDER_FAILURES = frozenset({Verdict.WRONG_ANSWER, _CRASH})
+"""The verdicts that an existing folder explains. A slow program gets no second chance."""
+
+_SOURCE = """import java.nio.file.*;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+public class OutputChecker {
+    static String show(String text) {
+        String start = text.length() > 150 ? text.substring(0, 150) + "..." : text;
+        return '"' + start.replace("\\r", "\\\\r").replace("\\n", "\\\\n") + '"';
+    }
+
+    public static void main(String[] files) throws Exception {
+        byte[] printed = Files.readAllBytes(Paths.get("output.txt"));
+        for (int i = 0; i < printed.length; i++) {
+            if (%(lower_case)s && printed[i] >= 'A' && printed[i] <= 'Z') printed[i] += 'a' - 'A';
+        }
+        byte[] answer = Files.readAllBytes(Paths.get("answer.txt"));
+        String whole = new String(printed, "UTF-8"), expected = new String(answer, "UTF-8");
+        String output = whole.replace("\\r\\n", "\\n").trim();
+        if (%(condition)s) return;
+        System.err.println("expected %(wording)s" + show(expected) + ", got " + show(%(shown)s));
+        System.exit(1);
+    }
+}
+"""
 
 
 class CaseTasks:
@@ -115,7 +146,7 @@ class CaseTasks:
     def _may_run_without_folders(self, files: Mapping[str, Content]) -> bool:
         """The solution's trials decide which folders exist, so they get exactly those that they ask for."""
         is_trial = any(case.awaits_solution for case in self._assignment.cases)
-        return not is_trial and creates_folders(select_sources(files).values())
+        return not is_trial and _creates_folders(select_sources(files).values())
 
     def _build_with_files(
         self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
@@ -164,7 +195,7 @@ class CaseTasks:
             if launch.assertions:
                 java = merge(JavaAsked(assertions=True), java)
             return replace(
-                self._common, java=java, main_class=launch.main_class, checker=create_checker(launch)
+                self._common, java=java, main_class=launch.main_class, checker=_create_checker(launch)
             )
         options = self._judging
         if self._has_own_jobs:  # a worker's verdict may not be final, so scoring applies `stop`
@@ -303,3 +334,66 @@ def _fits(batch: Sequence[Case], case: Case) -> bool:
     if case.input_path in input_sizes:  # a job has one content for each path
         return False
     return sum(input_sizes.values()) + len(case.stdin) <= INPUT_FILES_BYTES
+
+
+# Runs the input/output tests of a program that may create the folders of its output files itself.
+#
+# `Files.createDirectory` throws, and `mkdir` returns false, if the folder exists. A source does not show
+# which folder it creates, so a program that fails with the assignment's empty folders also runs without them.
+
+
+def _creates_folders(sources: Iterable[str]) -> bool:
+    """Whether the code of a source names a method that creates folders."""
+    return any(_FOLDER_MAKERS & find_identifiers(source) for source in sources)
+
+
+def run_either_way(with_folders: Task, without_folders: Task) -> Rounds[ProgramOutcome]:
+    """Return the result with more passed tests; among equals, that with fewer crashes, for its feedback."""
+    first = yield from run_task(with_folders)
+    has_failed = any(run.verdict in _FOLDER_FAILURES for run in first.runs)
+    if not has_failed or _is_inconclusive(first):
+        return first
+    second = yield from run_task(without_folders)
+    if _is_inconclusive(second):  # it might have passed, so the first result is no grade yet
+        return second
+    further_passes = _count(second, PASSED) - _count(first, PASSED)
+    if further_passes:
+        return second if further_passes > 0 else first
+    return second if _count(second, {_CRASH}) < _count(first, {_CRASH}) else first
+
+
+def _is_inconclusive(result: ProgramOutcome) -> bool:
+    return result.verdict in INCONCLUSIVE or any(run.verdict in INCONCLUSIVE for run in result.runs)
+
+
+def _count(result: ProgramOutcome, verdicts: Container[Verdict]) -> int:
+    return sum(1 for run in result.runs if run.verdict in verdicts)
+
+
+# The checker for the comparisons of a `Launch`.
+#
+# It runs in a sandbox, where the time limit bounds a regular expression that backtracks.
+
+
+@attrs.frozen
+class _Rule:
+    """A comparison: the Java condition for a pass, and the wording and variable of a failure's message."""
+
+    condition: str
+    wording: str = ""
+    shown: str = "output"
+
+
+_RULES = {
+    "identical": _Rule("Arrays.equals(printed, answer)", shown="whole"),
+    "exact": _Rule("output.equals(expected)"),
+    "contains": _Rule("output.contains(expected)", wording="output that contains "),
+    "regex": _Rule("Pattern.compile(expected).matcher(output).find()", wording="output that matches "),
+}
+
+
+def _create_checker(launch: Launch) -> HelperAsked:
+    """Return the checker that judges the program's output."""
+    fields = attrs.asdict(_RULES[launch.comparison])
+    fields["lower_case"] = "true" if launch.lower_case else "false"
+    return HelperAsked(files={"OutputChecker.java": _SOURCE % fields})

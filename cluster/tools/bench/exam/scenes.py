@@ -7,12 +7,13 @@ import enum
 import itertools
 import time
 from collections.abc import Awaitable, Callable, Iterator
+from random import Random
+from typing import NamedTuple
 
 import attrs
 
 from cluster.tools.bench.exam.material import Mistake
 from cluster.tools.bench.exam.page import REFRESH_S, Page
-from cluster.tools.bench.exam.typist import plan_keystrokes
 
 RUSH_S = 5.0
 """All students open their links within this time, and later all press Run within it."""
@@ -22,6 +23,26 @@ RUN_PERIOD_S = 60.0
 SUBMISSION_PERIOD_S = 300.0
 
 _GOLDEN_RATIO = (5**0.5 - 1) / 2
+
+KEYS_PER_MINUTE = 50
+"""The average, with the time for thinking after each passage."""
+GAP_MEDIAN_S = 0.25
+GAP_SIGMA = 0.8
+"""Gaps between keys are log-normal."""
+LINE_PAUSE_S = (2.0, 10.0)
+
+PASSAGE = """int[] samples = {12, 7, 30};
+String caption = "Results of the week";
+StringBuilder memo = new StringBuilder(caption.trim());
+int peak = 0;
+for (int sample : samples) {
+peak = Math.max(peak, sample);
+memo.append(sample);
+System.out.println("so far: " + peak);
+}
+"""
+
+_CLOSERS = {"(": ")", "[": "]", "{": "}", '"': '"'}
 
 
 class Scene(enum.StrEnum):
@@ -105,3 +126,35 @@ class Script:
             await asyncio.sleep(due - time.monotonic())
             await action(page)
             due = max(due + period_s, time.monotonic())
+
+
+# A model of typing. It is an assumption, not a measurement of people.
+
+
+class Keystroke(NamedTuple):
+    """The passage up to a key, and the brackets and quotes that the editor has closed after the cursor."""
+
+    at_s: float
+    typed: str
+    closing: str
+
+
+def plan_keystrokes(random: Random, seconds: float) -> Iterator[Keystroke]:
+    """Yield the keys of so many seconds. They begin anywhere in the cycle of typing and thinking."""
+    period_s = 60 * len(PASSAGE) / KEYS_PER_MINUTE
+    for start_s in itertools.count(-random.uniform(0, period_s), period_s):
+        for keystroke in _type_passage(random, start_s):
+            if keystroke.at_s >= seconds:
+                return
+            if keystroke.at_s >= 0:
+                yield keystroke
+
+
+def _type_passage(random: Random, at_s: float) -> Iterator[Keystroke]:
+    closing = ""
+    for count, key in enumerate(PASSAGE, 1):
+        closing = closing[1:] if closing.startswith(key) else _CLOSERS.get(key, "") + closing
+        yield Keystroke(at_s, PASSAGE[:count], closing)
+        at_s += GAP_MEDIAN_S * random.lognormvariate(0, GAP_SIGMA)
+        if key == "\n":
+            at_s += random.uniform(*LINE_PAUSE_S)

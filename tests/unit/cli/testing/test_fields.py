@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.api.schemas import LimitsInfo, RequestLimits, Runtimes
-from cluster.cli.testing.fields import choose_java, choose_limits
+from cluster.cli.testing.project_run import choose_java, choose_limits
 from cluster.limits import MIB
 from cluster.projects.plan import JavaPlan
 from cluster.projects.settings import BuildSettings

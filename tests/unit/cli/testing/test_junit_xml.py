@@ -4,7 +4,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from cluster.cli.testing.junit_xml import encode_report
+from cluster.cli.testing.command import encode_report
 from tests.support.unit_test_results import make_result
 
 

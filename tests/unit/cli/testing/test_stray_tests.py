@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from cluster.cli.testing.stray_tests import describe_stray_tests
+from cluster.cli.testing.project_run import describe_stray_tests
 from cluster.projects.model import read_project
 
 TEST = "import org.junit.jupiter.api.*; class T { @Test void t() {} }"

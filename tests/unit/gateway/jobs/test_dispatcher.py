@@ -14,9 +14,8 @@ from cluster.errors import StorageError
 from cluster.gateway import backlog_window
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs import dispatcher
-from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, SPARE_S, TENANT
+from cluster.gateway.jobs.dispatcher import GROWTH_S, QUEUE_S, RECENT_S, SPARE_S, TENANT
 from cluster.gateway.jobs.jobs import JobRequest
-from cluster.gateway.jobs.quick_jobs import RECENT_S
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.store.retries import RETRY_S
 from cluster.limits import TENANT_MAX, Limits

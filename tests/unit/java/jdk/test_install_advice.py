@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.java.jdk.install_advice import install_advice
+from cluster.java.jdk.find import install_advice
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from cluster.gateway.compat.jobe.runargs import split_runargs
+from cluster.gateway.compat.jobe.translate import split_runargs
 
 
 @pytest.mark.parametrize("runargs", [["a b", 3], ["'a b'", '"c', 'd"', ""], [r'a\ b "\$\"\x" "" a#b'], []])

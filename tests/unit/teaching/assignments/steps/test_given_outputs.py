@@ -4,7 +4,7 @@ import base64
 
 import pytest
 
-from cluster.teaching.assignments.steps.given_outputs import decode_outputs
+from cluster.teaching.assignments.steps.solution_outputs import decode_outputs
 from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.responses import CaseResult, WrittenFile
 from tests.support.fake_solution import finish, prepare

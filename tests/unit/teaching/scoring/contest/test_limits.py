@@ -8,7 +8,7 @@ from cluster.api.schemas import LimitsInfo, RequestLimits, Runtimes
 from cluster.errors import ConfigError
 from cluster.limits import MIB
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.scoring.contest.limits import choose_limits, derive_time_limit
+from cluster.teaching.scoring.contest.judging import choose_limits, derive_time_limit
 from cluster.teaching.scoring.model.problem import Limits
 from tests.support.problem_packages import (
     icpc,

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from cluster.limits import MIB
+from cluster.teaching.assignments.steps.verification import describe_data_size
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile
 from cluster.teaching.scoring.model.settings import Settings
-from cluster.teaching.scoring.points.data_size import describe_data_size
 
 
 @pytest.mark.parametrize(("mebibytes", "fits"), [(20, True), (48, False)])

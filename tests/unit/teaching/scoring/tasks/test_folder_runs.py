@@ -4,7 +4,7 @@ import pytest
 
 from cluster.api.schemas import RunRequest
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
-from cluster.teaching.scoring.tasks.folder_runs import run_either_way
+from cluster.teaching.scoring.tasks.case_tasks import run_either_way
 from cluster.teaching.scoring.tasks.task import Task
 
 

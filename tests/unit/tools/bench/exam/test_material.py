@@ -8,8 +8,7 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.tools.bench.exam.material import Material, Mistake
-from cluster.tools.bench.exam.scenes import Plan, deal_mistakes
-from cluster.tools.bench.exam.typist import KEYS_PER_MINUTE, plan_keystrokes
+from cluster.tools.bench.exam.scenes import KEYS_PER_MINUTE, Plan, deal_mistakes, plan_keystrokes
 
 SOURCE = """class A extends B { // void comment() {
     public A(int x) { super(x); }
