@@ -188,6 +188,28 @@ def test_a_submission_is_retried_with_its_key_and_uses_one_attempt(browser, url)
     assert page.texts("#tests .share") == ["1 / 1", "1 / 1"]
 
 
+def test_unconfirmed_work_is_sent_again_with_its_receipt_after_the_deadline(browser, url):
+    course = publish(url)
+    page = ExercisePage.open(browser, course.links[0])
+    page.script("""const real = fetch; window.receipts = {draft: [], attempts: []};
+        window.fetch = async (url, {method, headers, ...rest}) => {
+            const kind = new URL(url).pathname.split('/').at(-1);
+            if (!receipts[kind]) return real(url, {method, headers, ...rest});
+            if (rest.body) receipts[kind].push(headers['Arrival-Receipt'] ?? null);
+            const proof = rest.body && {'Arrival-Receipt': kind};
+            return new Response('down', {status: 503, headers: {'Retry-After': '999', ...proof}});
+        };
+        dispatchEvent(new Event('focus'))""")
+    page.paste(TWICE % 2)
+    course.teacher.change(course.id, RulesAsked(deadline=datetime(2020, 1, 1, tzinfo=UTC)))
+    page.click("Submit")
+    page.wait_for("#playground, main", "The deadline has passed")
+    page.click("Submit")
+    expected = [[None, "draft"], [None, "attempts"]]
+    script = "return [receipts.draft.slice(0, 2), receipts.attempts]"
+    page.until(lambda: page.script(script) == expected, "both are sent again with their receipts")
+
+
 def test_a_pending_attempt_is_polled_and_an_ungraded_one_explained(browser, url):
     page = ExercisePage.open(browser, publish(url).links[0])
     pending = {"number": 1, "created": "2027-01-01T00:00:00Z", "status": "pending", "result": None}
