@@ -69,6 +69,19 @@ def test_it_is_accessible_and_fits_a_phone(dashboard: Dashboard):
     assert not dashboard.overflows()
 
 
+def test_it_shows_no_old_figures_without_a_response_and_no_epoch_without_a_leader(dashboard: Dashboard):
+    dashboard.script("window.real = fetch; window.fetch = async () => new Response('', {status: 502})")
+    dashboard.wait_for("#state", "No response")
+    assert not [one for one in ("#leader", "#slots", "#ring", "#load") if dashboard.get(one).is_displayed()]
+    dashboard.script("""window.fetch = async (address, options) => {
+        const response = await real(address, options);
+        if (!String(address).endsWith('v1/cluster')) return response;
+        return Response.json({...await response.json(), leader: null, epoch: 0});
+    }""")
+    dashboard.wait_for("#leader", "None")
+    assert dashboard.get("#leader span").text == "a majority of the voters must elect one"
+
+
 def test_a_killed_leader_turns_red_and_another_leads(dashboard: Dashboard, cluster):
     old, _ = cluster.led()
     dashboard.wait_for("#leader", f"Node {old}")

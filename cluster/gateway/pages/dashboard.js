@@ -9,6 +9,9 @@ import { LogView } from "./logs.js";
 import { drawNodes } from "./nodes.js";
 import { count, formatSize, formatTime } from "./text.js";
 
+/** A host that is down may refuse nothing, and just stay silent. */
+const SILENCE_MS = 5000;
+
 requireBrowser();
 const gateway = new Gateway(OWN_URL);
 const log = new LogView(gateway);
@@ -63,8 +66,10 @@ function drawLoad({ load }) {
 
 async function updateCluster() {
   /** @type {ClusterInfo | null} */
-  const view = await gateway.json("v1/cluster").catch(() => null);
-  if (!view) return drawTile("state", "No response", "The gateway can't be reached.", "bad");
+  const view = await gateway.json("v1/cluster", SILENCE_MS).catch(() => null);
+  $("dashboard").classList.toggle("unreachable", !view);
+  if (!view)
+    return drawTile("state", "No response", "The gateway can't be reached. This page keeps trying.", "bad");
   const alive = drawNodes(view);
   drawState(view, alive.length);
   /** @param {"running" | "waiting"} field */
@@ -72,7 +77,7 @@ async function updateCluster() {
   drawTile(
     "leader",
     view.leader === null ? "None" : `Node ${view.leader}`,
-    `epoch ${view.epoch}`,
+    view.leader === null ? "a majority of the voters must elect one" : `epoch ${view.epoch}`,
     view.leader === null ? "bad" : "",
   );
   const longJobs = view.load ? `\n${count(view.load.long_running, "long job")}` : "";

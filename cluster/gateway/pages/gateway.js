@@ -111,8 +111,8 @@ export class Gateway extends EventTarget {
   }
 
   /** @param {string} path */
-  async json(path) {
-    const response = await this.fetch(path);
+  async json(path, timeout = TIMEOUT_MS) {
+    const response = await this.fetch(path, { signal: AbortSignal.timeout(timeout) });
     if (!response.ok) throw new Error(`${path}: ${response.status}`);
     return response.json();
   }
