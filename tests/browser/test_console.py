@@ -215,6 +215,27 @@ def test_an_exception_stays_in_view_above_a_long_trace_on_a_phone(page: Playgrou
     assert page.run() == "Runtime error"
     assert page.shows_exception()
     assert not page.all(".fold")
+    assert page.get("#thrown-at").text == "line 3"
+    page.wait_for(".step-exception", "Stream.of(0)")
+    assert not page.overflows()
+    page.paste("class Other { }")
+    page.until(lambda: not page.all("#thrown-at, .step-exception"), "the marks are gone")
+
+
+def test_each_failure_of_assert_all_has_its_own_values_and_no_stray_ending(page: Playground):
+    test = """import static org.junit.jupiter.api.Assertions.*;
+        class ATest { @org.junit.jupiter.api.Test void adds() { assertAll("sums",
+            () -> assertEquals(1, 2, "first"), () -> assertArrayEquals(new int[] {3}, new int[] {4}),
+            () -> fail("third,")); } }"""
+    page.load({"ATest.java": test})
+    page.run("Test")
+    assert page.texts("#tests p") == [
+        "sums (3 failures)",
+        "first",
+        "array contents differ at index [0]",
+        "third,",
+    ]
+    assert page.texts("#tests dd") == ["1", "2", "3", "4"]
 
 
 @pytest.mark.usefixtures("phone")

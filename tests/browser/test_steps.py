@@ -63,6 +63,17 @@ def test_keys_and_slider_move_the_line_the_values_and_the_output(page: Playgroun
     page.until(lambda: not page.all(".cm-line.step"), "no line is marked")
 
 
+def test_a_callers_line_continues_with_the_returned_value(page: Playground):
+    main = "    public static void main(String[] a) {\n        int four = square(2);\n    }\n}"
+    page.load({"Main.java": SQUARE.removesuffix("}\n") + main})
+    Steps.open(page).go_to("Main.java:3 Main.square returns 4")
+    page.press(Keys.RIGHT)
+    assert page.text("#event") == "Main.java:6 continues after Main.square"
+    assert "result of call4" in page.text(".is-running")
+    page.press(Keys.RIGHT)
+    assert "result of call" not in page.text(".is-running")
+
+
 def test_a_tree_is_drawn_downward_in_the_order_of_its_keys(page: Playground):
     page.load({"Main.java": lecture_programs.TREE})
     Steps.open(page)

@@ -50,7 +50,7 @@ export function drawTrace(trace, workspace) {
 }
 
 /** Return the compared values, and the message without them. JUnit 4 has most values only in its message.
- * @param {ShownTest} test */
+ * @param {Pick<ShownTest, "expected" | "actual" | "message">} test */
 function findComparison({ expected, actual, message }) {
   const [head, tail, ...more] = message.split(/> but was: ?</);
   const [note, value, ...others] = head.split(/expected: ?</);
@@ -59,15 +59,36 @@ function findComparison({ expected, actual, message }) {
   return {
     expected: expected ?? value,
     actual: actual ?? tail.slice(0, -1),
-    message: note.replace(/==> $/, "").trim(),
+    message: note.replace(/(?:==>|[,;:]) ?$/, "").trim(),
   };
+}
+
+/** @param {Parameters<typeof findComparison>[0]} failure */
+function drawFailure(failure) {
+  const { expected, actual, message } = findComparison(failure);
+  const note = message ? [el("p", {}, message)] : [];
+  if (expected === null || actual === null) return note;
+  const values = [el("dt", {}, "Expected"), drawValue(expected, actual)];
+  return [...note, el("dl", {}, ...values, el("dt", {}, "Actual"), drawValue(actual, expected))];
+}
+
+/** The message of `assertAll` is one line: a heading, and each failure after the class of its error.
+ * @param {ShownTest} test */
+function drawFailures(test) {
+  const [heading, ...failures] = test.message.split(
+    / (?=(?:[a-z]\w*\.)+[A-Z][\w$]*: )(?:org\.opentest4j\.\w+: )?/,
+  );
+  if (!/\(\d+ failures?\)$/.test(heading) || !failures.length) return drawFailure(test);
+  const items = failures.map((message) =>
+    el("li", {}, ...drawFailure({ message, expected: null, actual: null })),
+  );
+  return [el("p", {}, heading), el("ul", { class: "failures" }, ...items)];
 }
 
 /** With `trace`, a test that ran has a button that calls it.
  * @type {(test: ShownTest, workspace: SourceView, trace?: (test: ShownTest) => void) => HTMLElement} */
 export function drawTest(test, workspace, trace) {
   const { verdict } = test;
-  const { expected, actual, message } = findComparison(test);
   const outcome = outcomeOf(test);
   const place = findTest(workspace.project.files, test);
   const head = el(
@@ -92,20 +113,7 @@ export function drawTest(test, workspace, trace) {
     const attributes = { class: "trace-test", "aria-label": `Step through ${test.display_name}` };
     head.append(button(attributes, () => trace(test), icon("steps"), "Step"));
   }
-  const item = el("li", { class: outcome }, head);
-  if (message) item.append(el("p", {}, message));
-  if (expected !== null && actual !== null) {
-    item.append(
-      el(
-        "dl",
-        {},
-        el("dt", {}, "Expected"),
-        drawValue(expected, actual),
-        el("dt", {}, "Actual"),
-        drawValue(actual, expected),
-      ),
-    );
-  }
+  const item = el("li", { class: outcome }, head, ...drawFailures(test));
   if (test.stdout) item.append(el("details", {}, el("summary", {}, "Output"), el("pre", {}, test.stdout)));
   const traces = {
     "Error output": test.stderr,

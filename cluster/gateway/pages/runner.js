@@ -187,6 +187,7 @@ export class Runner extends EventTarget {
       this.#console.element,
       this.#report,
     );
+    workspace.addEventListener("change", () => this.#clearException());
     this.#console.input.addEventListener("keydown", (event) => this.#handleKey(event));
     this.#console.input.addEventListener("paste", (event) => this.#handlePaste(event));
     this.reset();
@@ -217,6 +218,7 @@ export class Runner extends EventTarget {
     this.#connection?.cancel();
     this.#connection = null;
     this.#stepper?.close();
+    this.#clearException();
     this.#stepper = null;
     this.#windows?.clear();
     this.#windows = null;
@@ -297,7 +299,7 @@ export class Runner extends EventTarget {
       this.#console.element.scrollTop = -1e9;
     this.#saveButton.hidden = this.#console.empty;
     this.element.classList.toggle("silent", this.#console.empty);
-    if (end?.type === "result" && end.result.verdict === "runtime_error") this.#console.revealException();
+    if (end?.type === "result" && end.result.verdict === "runtime_error") this.#showException();
     if (module && end?.type === "result") this.#showSteps(module, end.result, choice);
     this.#reveal();
     this.#announceEnd(end?.type === "result" && !connection.stopped ? end.result : null);
@@ -384,6 +386,28 @@ export class Runner extends EventTarget {
     this.#console.element.before(stepper.element);
     this.#makeRoom();
     stepper.open(this.#mayTakeFocus(), choice.bookmark);
+  }
+
+  /** The program's own line may be far below the exception's first line, so the head and the editor show it too. */
+  #showException() {
+    this.#console.revealException();
+    const { text } = this.#console;
+    const start = text.lastIndexOf('Exception in thread "');
+    if (start < 0 || this.#workspace.revision !== this.#revision || this.element.matches(".trace")) return;
+    // The console has looked up each of its lines.
+    const lines = text.slice(start).split(/(?<=\n)/);
+    const found = lines.map((line) => this.#references.get(line)).find(Boolean);
+    if (!found) return;
+    const { file, line } = found;
+    const open = () => this.#workspace.goTo(file, line);
+    this.#verdict.after(button({ id: "thrown-at", class: "link", title: file.name }, open, `line ${line}`));
+    this.#workspace.markLine({ file, line, kind: "exception", before: 0 });
+  }
+
+  #clearException() {
+    const link = this.element.querySelector("#thrown-at");
+    link?.remove();
+    if (link) this.#workspace.markLine(null);
   }
 
   #makeRoom() {

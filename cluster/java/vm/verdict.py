@@ -9,6 +9,7 @@ from functools import partial
 import attrs
 import msgspec
 
+from cluster.formatting import format_size
 from cluster.java.vm.protocol import LauncherRecord, RecordKind
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Run, Verdict
@@ -241,4 +242,4 @@ def _describe_memory_limit(limits: Limits) -> str:
 
 
 def _describe_output_limit(subject: str, limits: Limits) -> str:
-    return f"{subject} is longer than {limits.output_bytes} bytes"
+    return f"{subject} is longer than {format_size(limits.output_bytes)}"

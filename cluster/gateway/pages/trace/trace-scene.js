@@ -50,6 +50,14 @@ export function formatValue(value, { objects }) {
   return formatInline(object, DEFAULT_VIEW) ?? `${shortenType(object.type)} #${value}`;
 }
 
+/** Return the frame that has just returned, if its caller goes on in the line of the call.
+ * @type {(state: TraceState, previous: TraceState | null) => TraceFrame | undefined} */
+export function findReturned({ step }, previous) {
+  if (step.event !== "line" || previous?.step.event !== "return") return undefined;
+  const isSameLine = previous.step.depth === step.depth + 1 && previous.frames.at(-2)?.line === step.line;
+  return isSameLine ? previous.frames.at(-1) : undefined;
+}
+
 /** @type {(object: TraceObject) => TraceValue[]} */
 const listValues = ({ fields = {}, elements = [], entries = [] }) => [
   ...Object.values(fields),
@@ -200,6 +208,13 @@ class SceneBuilder {
     if (running && value !== undefined && ["return", "exception"].includes(event)) {
       const label = event === "return" ? "returns" : "throws";
       rows.push({ ...this.#buildSlot(label, value, value), outcome: event });
+    }
+    const previous = this.#previous;
+    if (running && findReturned(this.#state, previous) && previous?.step.value !== undefined) {
+      // The trace may have dropped the object, as no variable refers to it yet.
+      const { value: result } = previous.step;
+      const slot = this.#buildSlot("result of call", result, result);
+      rows.push({ ...slot, text: formatValue(result, previous), changed: false, outcome: "return" });
     }
     return {
       kind: running ? "running" : "waiting",

@@ -8,7 +8,15 @@ import { count, fromBase64 } from "./text.js";
 import { Diagram } from "./trace-diagram.js";
 import { drawInput, findEchoEnd } from "./trace-input.js";
 import { Replay } from "./trace-replay.js";
-import { buildScene, DEFAULT_VIEW, formatValue, listSlots, nameFrame, shortenType } from "./trace-scene.js";
+import {
+  buildScene,
+  DEFAULT_VIEW,
+  findReturned,
+  formatValue,
+  listSlots,
+  nameFrame,
+  shortenType,
+} from "./trace-scene.js";
 
 const CHANGES_ANNOUNCED = 5;
 const ZOOM_FACTOR = 1.25;
@@ -37,8 +45,8 @@ const endsScope = (step) => Boolean(step.ends_scope);
 /** @param {{line: number, stdin?: number}} step */
 const countRead = (step) => step.stdin ?? 0;
 
-/** @param {TraceState} state */
-function describeStep(state) {
+/** @type {(state: TraceState, previous: TraceState | null) => string} */
+function describeStep(state, previous) {
   const { event, value } = state.step;
   const frame = state.frames.at(-1);
   const name = frame ? nameFrame(frame) : "The method";
@@ -49,7 +57,9 @@ function describeStep(state) {
   if (event === "catch") return `${name} catches ${exception}`;
   if (event === "return")
     return `${name} returns${value === undefined ? "" : ` ${formatValue(value, state)}`}`;
-  return endsScope(state.step) ? "has run; its variables end here" : "runs next";
+  if (endsScope(state.step)) return "has run; its variables end here";
+  const returned = findReturned(state, previous);
+  return returned ? `continues after ${nameFrame(returned)}` : "runs next";
 }
 
 /** Return the changed values, for screen readers.
@@ -332,7 +342,7 @@ export class Stepper {
     for (const control of this.#backward) control.setAttribute("aria-disabled", String(position === 0));
     for (const control of this.#forward) control.setAttribute("aria-disabled", String(position === last));
     const { file, line, event } = state.step;
-    this.#event.replaceChildren(el("b", {}, `${baseName(file)}:${line}`), " ", describeStep(state));
+    this.#event.replaceChildren(el("b", {}, `${baseName(file)}:${line}`), " ", describeStep(state, previous));
     this.#event.className = event;
     this.#changes.textContent = `. ${describeChanges(scene)}`;
     this.#stepNote.textContent = [

@@ -119,6 +119,11 @@ def test_a_kill_is_external_only_if_no_limit_or_exit_explains_it(
     assert was_killed_externally(evidence) is expected
 
 
+def test_the_output_limit_is_named_in_a_readable_unit() -> None:
+    run = judge(RunEvidence(KillCause.STDOUT, 137, None), Limits(output_bytes=2 * 2**20))
+    assert run.message == "standard output is longer than 2.0 MiB"
+
+
 def test_an_exception_that_reads_like_an_exit_is_no_exit_and_both_encode_alike() -> None:
     exited = judge(RunEvidence(None, 1, None, exiting=True), Limits())
     thrown = judge(
