@@ -65,6 +65,28 @@ def test_reset_brings_its_undo_onto_the_screen(browser, sites, url):
     assert page.code() == "class Mine { }"
 
 
+def test_edits_are_found_at_each_address_of_a_page_but_not_on_another_page(browser, sites, url):
+    script = f'<script type="module" src="{url}pages/embed.js"></script>'
+    body = quote(f"{script}<java-playground>class Week {{ }}</java-playground>")
+    page = Playground(browser, "java-playground")
+
+    def read_code(address: str) -> str:
+        browser.get(sites[0] + address)
+        page.get(".cm-line")
+        return page.code()
+
+    read_code(f"/?{body}")
+    page.paste("class Mine { }")
+    assert read_code(f"/index.html?{body}&utm_source=mail") == "class Mine { }"
+    assert read_code(f"/?{body}&id=2") == "class Week { }"
+    page.script("""const key = Object.keys(localStorage).find((one) => localStorage[one].includes('Mine'));
+        localStorage[key.replace(':/?', ':/index.html?')] = localStorage[key].replace('Mine', 'Before')""")
+    assert read_code(f"/?{body}") == "class Mine { }"
+    page.click("Earlier")
+    assert page.code() == "class Before { }", "release 0.10.0 stored a version for each address"
+    page.script("localStorage.clear()")
+
+
 def open_exercise(browser, site, gateway):
     """Open a page with the manual's example of read-only and hidden files."""
     (example,) = (

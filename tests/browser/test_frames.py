@@ -135,28 +135,27 @@ def test_each_framed_link_keeps_its_own_edit_and_viewing_stores_nothing(page, br
     answer = "class Main { int answer; }"
     open_frame(browser, sites[0], share(url, starter)).paste(answer)
     assert open_frame(browser, sites[0], share(f"{url}?second", starter)).code() == starter
-    stored = page.script("return {...localStorage}")
     open_frame(browser, sites[0], share(url, "class Other { }"))
     assert page.code() == "class Other { }"
     assert page.text("#notice") == ""
     assert open_frame(browser, sites[0], share(url, starter)).code() == answer
-    assert page.script("return {...localStorage}") == stored
+    assert page.list_projects() == ["Main", "Hello"]
+    page.click("Close")
     assert page.measure_editor()["lines"] >= 10
 
-    for item, code in (
-        ("Reset to the starter", starter),
-        ("Restore from other", "class Main { int common; }"),
-    ):
-        page.click("Project")
-        page.click(item)
-        assert page.code() == code
-        page.click("Restore it")
-        assert page.code() == answer
+    page.click("Project")
+    page.click("Reset to the starter")
+    assert page.code() == starter
+    page.click("Go back")
+    assert page.code() == answer
+    page.open_project("Hello")
+    assert page.code() == "class Main { int common; }"
+    page.open_project("Main")
+    assert page.code() == answer
     page.script("delete Navigator.prototype.clipboard")
     page.click("Share")
     shared = page.get("#notice input").get_property("value")
     assert open_frame(browser, sites[0], shared).code() == answer
-    page.script("localStorage.clear()")
     assert read_own_tab(browser) == answer
 
 
@@ -170,13 +169,6 @@ def test_a_framed_link_has_a_whole_menu_a_tall_diagram_and_no_link_that_leaves_i
     page.press(Keys.UP)
     assert page.focused() == page.texts(".menu button")[-1]
     assert page.script("return root.activeElement.getBoundingClientRect().bottom") <= 408
-
-
-def test_following_many_links_does_not_displace_an_edit(page):
-    page.paste("class Mine { }")
-    for number in range(12):
-        page.load({"A.java": f"class A {{ int viewed{number}; }}"})
-    assert "class Mine" in page.script("return localStorage['javacluster:project:replaced']")
 
 
 def test_a_refused_launch_is_a_page_with_its_reason(browser, sites, url):

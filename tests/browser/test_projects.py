@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import base64
 import json
+import re
 import threading
 import zipfile
+import zlib
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
 from cluster.teaching.scoring.files.contents import source_text
@@ -16,6 +20,16 @@ from tests.browser.pages import Playground, clear_storage, fragment_of
 from tests.support.releases import LAST, RELEASES, source_of
 
 MINE = 'class Mine { String it = "ä🦆"; }'
+
+
+def read_stored(page: Playground) -> list[list[str]]:
+    """Return the texts of the files of each project in the browser's database."""
+    script = """indexedDB.open('javacluster').onsuccess = ({target: {result: database}}) => {
+        database.transaction('projects').objectStore('projects').getAll().onsuccess = ({target}) =>
+            arguments[0](target.result.map(({project}) => project.files.map(({text}) => text)));
+        database.close();
+    }"""
+    return sorted(page.chrome.execute_async_script(script))
 
 
 def test_files_are_created_renamed_and_deleted_and_survive_a_reload(page: Playground):
@@ -38,67 +52,133 @@ def test_files_are_created_renamed_and_deleted_and_survive_a_reload(page: Playgr
     assert (page.tabs(), page.code()) == (["Hello.java", "Bird.java"], "public class Bird { }")
 
 
-def test_a_replaced_project_can_be_restored_after_a_reload(page: Playground):
+def test_links_and_examples_are_further_projects_and_a_restart_shows_the_users_own(page: Playground):
     page.paste(MINE)
-    page.example("Guessing game")
     page.example("An exception")
+    for number in range(11):
+        page.load({f"Week{number}.java": f"class Week{number} {{ }}"})
+        page.paste(f"class Week{number} {{ int edited; }}")
+    for _ in range(2):
+        page.load({"Other.java": "class Other { }"})
+        page.restart()
+    assert page.code() == "class Week10 { int edited; }"
+    assert page.list_projects() == ["Other", *(f"Week{10 - number}" for number in range(11)), "Hello"]
+    assert re.fullmatch(r".* 20\d\d, .* · from a link · Other.java", page.texts("#projects span")[0])
+    assert page.violations() == []
+    page.click("Rename Hello")
+    page.press("<b>Lab", Keys.ENTER)
+    page.wait_for("#projects", "<b>Lab")
+    for answer in ("Cancel", "Delete"):
+        page.click("Delete Week10")
+        page.click(answer)
+    page.until(lambda: "Week10" not in page.text("#projects"), "the project is deleted")
+    page.click("<b>Lab")
     page.reload()
-    assert page.tabs() == ["Average.java"]
-    page.click("Project")
-    page.click("Restore")
     assert page.code() == MINE
+    assert page.list_projects()[:2] == ["Other", "Week9"]
 
 
-def test_two_browser_tabs_do_not_overwrite_each_others_work(page: Playground, url):
-    def edit(tab, text):
-        page.chrome.switch_to.window(tab)
-        page.paste(text)
-        page.until(lambda: text in page.script("return localStorage['javacluster:project']"), "it is stored")
-
+@pytest.mark.parametrize("hears", [True, False], ids=["following", "asleep"])
+def test_an_old_browser_tab_takes_back_no_edit_of_another_tab(page: Playground, url, hears):
+    page.load({"A.java": "class A { }", "B.java": "class B { }"})
     first = page.chrome.current_window_handle
-    page.script("localStorage['javacluster:project'] = ''")
     page.chrome.switch_to.new_window()
-    second = page.chrome.current_window_handle
     try:
         page.chrome.get(url)
         page.get("#java")
-        for version in "12":
-            edit(first, f"class First{version} {{ }}")
-            edit(second, f"class Second{version} {{ }}")
+        if not hears:
+            page.script("BroadcastChannel.prototype.postMessage = () => {}")
+        page.paste("class A { int second; }")
+        page.until(lambda: "second" in json.dumps(read_stored(page)), "the edit is stored")
     finally:
-        page.chrome.switch_to.window(second)
         page.chrome.close()
         page.chrome.switch_to.window(first)
-    page.script("sessionStorage.clear()")
-    page.reload()
-    for text in ("class Second2 { }", "class First2 { }", "class Second2 { }"):
-        assert page.code() == text
-        page.click("Project")
-        page.click("Restore")
+    if hears:
+        page.wait_for(".cm-content", "second")
+    page.click("B.java")
+    page.chord(Keys.CONTROL, "s")
+    assert read_stored(page) == [["class A { int second; }", "class B { }"]]
+    page.paste("class B { int first; }")
+    page.restart()
+    merged = [["class A { int second; }", "class B { int first; }"]]
+    apart = [["class A { int second; }", "class B { }"], ["class A { }", "class B { int first; }"]]
+    assert read_stored(page) == (merged if hears else apart)
 
 
-def test_each_deletion_can_be_undone(page: Playground):
+def test_a_double_click_deletes_one_file_which_can_be_restored_later_and_is_in_no_link(page: Playground):
     page.load({"A.java": "class A { }", "B.java": "class B { }", "C.java": "class C { }"})
-    for label in ("Delete file", "Delete file", "Undo", "Undo"):
-        page.click(label)
-    assert page.tabs() == ["A.java", "B.java", "C.java"]
+    page.get("[aria-label='Delete file']").apply(
+        lambda one: ActionChains(page.chrome).double_click(one).perform()
+    )
+    assert page.tabs() == ["B.java", "C.java"]
+    page.click("Delete file")
+    page.click("Share")
+    page.wait_for("#notice", "contains the whole project")
+    packed = base64.urlsafe_b64decode(page.chrome.current_url.partition("#p=")[2] + "==")
+    assert re.findall(rb"class (.)", zlib.decompress(packed, wbits=-15)) == [b"C"]
+    page.reload()
+    page.paste("public class A { int newer; }")
+    page.until(lambda: page.tabs() == ["A.java"], "the file is named after its class")
+    for name, code in (("B", "class B { }"), ("A", "class A { }"), ("A", "public class A { int newer; }")):
+        page.click("Deleted")
+        page.click(f"Restore {name}.java")
+        assert page.code() == code
+    assert page.tabs() == ["A.java", "B.java"]
 
 
-@pytest.mark.lengthy
-def test_a_project_that_is_too_large_to_store_is_opened_with_a_warning(page: Playground, tmp_path):
-    page.paste(MINE)
+def test_a_project_of_the_largest_size_stays_whole_after_a_link(page: Playground, tmp_path):
     with zipfile.ZipFile(tmp_path / "lab.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("Lab.java", "class Lab { }")
-        archive.writestr("sound.wav", bytes(4 * 2**20))
+        archive.writestr("sound.wav", bytes(8_000_000))
     page.get("#pick-files").send_keys(str(tmp_path / "lab.zip"))
-    page.wait_for("#notice.error", "Opened 2 files. Your project was replaced. The browser can't store")
+    page.wait_for("#notice", "Opened 2 files")
+    page.paste(MINE)
+    page.load({"Other.java": "class Other { }"})
+    page.restart()
+    assert (page.tabs(), page.code(), page.text("#notice")) == (["Lab.java", "sound.wav"], MINE, "")
+
+
+def test_a_full_database_causes_a_warning_and_loses_nothing_while_the_page_is_open(page: Playground):
+    page.load({"Mine.java": "class Mine { }"})
+    page.script("""window.commit = IDBTransaction.prototype.commit;
+        IDBTransaction.prototype.commit = IDBTransaction.prototype.abort""")
+    page.paste(MINE)
+    page.wait_for("#notice.error", "can't store this project")
     page.example("Hello")
-    page.wait_for("#notice.error", "only until you leave the page")
-    page.reload()
-    for code in ("class Lab { }", MINE):
-        page.click("Project")
-        page.click("Restore")
-        assert page.code() == code
+    page.script("IDBTransaction.prototype.commit = window.commit")
+    page.open_project("Mine")
+    assert page.code() == MINE
+    assert [files for files in read_stored(page) if "Mine" in files[0]] == [[MINE]]
+
+
+def test_the_projects_of_local_storage_move_into_the_list_once(browser, url):
+    def project(name: str, **fields: object) -> dict[str, object]:
+        return {"files": [{"name": f"{name}.java", "text": f"class {name} {{ }}"}], **fields}
+
+    key = "javacluster:project"
+    others = {
+        f"{key}:exercise:1.2": project("Draft"),
+        f"{key}:/page::1:1": project("Embedded"),
+        "replaced": {},
+    }
+    stored = {
+        key: project("Current"),
+        f"{key}:replaced": [project("Oldest", missing=["res/a.wav"]), project("Older"), project("Current")],
+        f"{key}:frame:0123": project("Framed"),
+        "program": {"source": "class First { }"},
+    }
+    clear_storage(browser, url)
+    script = """for (const [key, value] of Object.entries(arguments[0])) localStorage[key] = JSON.stringify(value);
+        sessionStorage['javacluster:project'] = JSON.stringify(arguments[1])"""
+    browser.execute_script(script, stored | others, project("Tab"))
+    browser.get(url)
+    page = Playground(browser)
+    for _ in range(2):
+        page.get("#java")
+        assert page.code() == "class Tab { }"
+        assert page.list_projects() == ["Tab", "Current", "Framed", "Older", "Without res/a.wav", "First"]
+        assert set(page.script("return Object.keys(localStorage)")) == set(others)
+        page.restart()
 
 
 @pytest.mark.lengthy
@@ -138,13 +218,11 @@ def test_links_and_saved_text_of_release_0_2_1_open(browser, url):
     browser.execute_script(script, json.dumps(stored), json.dumps([{**stored, "source": "class Older { }"}]))
     browser.get(url + fragment_of({"source": source, "args": "", "stdin": "42", "java": ""}))
     page = Playground(browser)
-    page.wait_for("#notice", "replaced")
+    page.wait_for("#notice", "Mine stays")
     assert (page.run(), page.console()) == ("Finished", "NAME42\n")
-    page.click("Project")
-    page.click("Restore")
+    page.open_project("Mine")
     assert (page.tabs(), page.code(), page.get("#args").get_property("value")) == (["Mine.java"], MINE, "one")
-    page.click("Project")
-    page.click("Restore")
+    page.open_project("Older")
     assert page.code() == "class Older { }"
 
 
@@ -194,6 +272,9 @@ def test_a_file_is_opened_in_its_encoding_and_windows_1252_with_a_warning(page: 
     page.get("#pick-files").send_keys(str(file))
     page.wait_for("#notice.warning", "Ünï.java is not UTF-8, and was read as Windows-1252")
     assert (page.tabs(), page.code()) == (["Hello.java", "Ünï.java"], "// one\n// zwölf\n")
+    page.click("Deleted")
+    page.click("Restore Ünï.java")
+    assert page.code().startswith("// utf-16")
 
 
 @pytest.mark.lengthy
@@ -207,9 +288,19 @@ def test_sources_in_an_archive_are_decoded_as_grade_decodes_them(page: Playgroun
             archive.writestr(name, data)
     page.get("#pick-files").send_keys(str(tmp_path / "lab.zip"))
     page.wait_for("#notice.warning", "A0.java, All.java are not UTF-8, and were read as Windows-1252")
-    saved = json.loads(page.script("return sessionStorage['javacluster:project']"))
-    expected = {name: source_text(name, data, []) for name, data in files.items()}
-    assert {file["name"]: file["text"] for file in saved["files"]} == expected
+    assert [source_text(name, files[name], []) for name in sorted(files)] in read_stored(page)
+
+
+def test_a_table_in_windows_1252_is_read_as_text_unless_the_program_names_that_encoding(page, tmp_path):
+    table = tmp_path / "names.csv"
+    table.write_bytes("Jörg;1\r\n".encode("cp1252"))
+    for charset, shown in (("", "names.csv is not UTF-8"), (', "ISO-8859-1"', "names.csv is a binary file")):
+        page.load_main(
+            f'System.out.print(new java.util.Scanner(new java.io.File("names.csv"){charset}).nextLine());'
+        )
+        page.get("#pick-files").send_keys(str(table))
+        page.wait_for("#playground", shown)
+        assert (page.run(), page.console()) == ("Finished", "Jörg;1")
 
 
 @pytest.mark.lengthy
@@ -225,16 +316,14 @@ def test_a_dropped_windows_1252_file_is_read_with_a_warning(page: Playground, ta
 
 
 @pytest.mark.lengthy
-def test_the_notice_of_a_replaced_project_goes_with_the_next_edit_or_run(page: Playground):
+def test_the_notice_of_a_left_project_goes_with_the_next_edit_or_run(page: Playground):
     for action in (lambda: page.paste("class Edited { }"), page.run):
         page.paste(MINE)
         page.example("Hello")
-        page.wait_for("#notice", "Your project was replaced")
+        page.wait_for("#notice", "Hello stays under Project")
         action()
         assert page.text("#notice") == ""
-    page.click("Project")
-    page.click("Restore")
-    assert page.code() == MINE
+    assert [MINE] in read_stored(page)
 
 
 @pytest.mark.lengthy

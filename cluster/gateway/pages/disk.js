@@ -13,7 +13,7 @@ import {
   isSource,
   stemOf,
 } from "./project.js";
-import { decodeText, formatSize, keepBytes } from "./text.js";
+import { decodeText, formatSize, fromBase64, keepBytes } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
@@ -26,7 +26,7 @@ import { decodeText, formatSize, keepBytes } from "./text.js";
  * @property {number | null} release the Java release that the project declares
  * @property {string[]} skipped
  * @property {string[]} substituted
- * @property {string[]} converted the sources that were read as Windows-1252
+ * @property {string[]} converted the files that were read as Windows-1252
  * @property {string[]} malformed the project files that were ignored
  */
 
@@ -37,6 +37,8 @@ const HIDDEN = /(?:^|\/)(?:\.[^./]|__MACOSX\/|node_modules\/)/;
 const CLUTTER = /(?:^|\/)(?:Thumbs\.db|desktop\.ini|gradle\/wrapper\/.*)$/;
 /** The hidden files that describe a project; they are read, but not opened. */
 const IDE_FILE = /^(?:[^/]+\/)?(?:\.classpath|\.idea\/(?:misc\.xml|[^/]+\.iml))$/;
+const TEXT_DATA = /\.(?:csv|tsv|txt)$/i;
+const OTHER_ENCODING = /ISO[-_]?8859|(?:windows-|cp)125\d|latin-?1|UTF[-_]16/i;
 
 export class SizeError extends Error {
   /** @param {import("./project.js").Sized[]} files */
@@ -60,6 +62,21 @@ export function decodeFile(name, bytes, converted) {
   const decoded = decodeText(bytes);
   if (decoded.converted) converted.push(name);
   return { name, text: decoded.text };
+}
+
+/** Convert tables and texts to UTF-8, which Java reads by default, unless a source names another encoding.
+ * @type {(opened: Opened, present: ProjectFile[]) => Opened} */
+export function convertData(opened, present) {
+  const sources = [...opened.files, ...present].filter(isSource);
+  if (sources.some(({ text }) => OTHER_ENCODING.test(text))) return opened;
+  const converted = [...opened.converted];
+  const files = opened.files.map((file) => {
+    const decoded = file.base64 && TEXT_DATA.test(file.name) && decodeText(fromBase64(file.base64));
+    if (!decoded || decoded.text.includes("\0")) return file;
+    if (decoded.converted) converted.push(file.name);
+    return { name: file.name, text: decoded.text };
+  });
+  return { ...opened, files, converted };
 }
 
 /** Return an archive entry's path. Without the UTF-8 flag, which macOS omits, each character is a byte.

@@ -39,6 +39,12 @@ export function button(attributes, action, ...children) {
   return element;
 }
 
+/** Let only the first click of a double click reach an element's listeners and children.
+ * @param {HTMLElement} element */
+export function ignoreDoubleClicks(element) {
+  element.addEventListener("click", (event) => event.detail > 1 && event.stopImmediatePropagation(), true);
+}
+
 /** Redraw a container. If one of its buttons had the focus, the button in its place gets it.
  * @type {(container: HTMLElement, redraw: () => void) => void} */
 export function keepFocus(container, redraw) {

@@ -7,6 +7,7 @@ import { button, el } from "./dom.js";
 import { parseLink } from "./exercise-link.js";
 import { Gateway, OWN_URL } from "./gateway.js";
 import { fileNameFor } from "./java-text.js";
+import { gatherEmbedded } from "./migrations.js";
 import { mount } from "./mount.js";
 import { Playground } from "./playground.js";
 import { contentOf, isTest, parseProject } from "./project.js";
@@ -60,6 +61,17 @@ function hashOf(text) {
   for (let index = 0; index < text.length; index += 1)
     hash = (Math.imul(hash, 31) + text.charCodeAt(index)) >>> 0;
   return hash.toString(36);
+}
+
+/** Parameters that mails and advertisements add to a link. Others may choose the page, as `view.php?id=5` does. */
+const TRACKING = /^(?:utm_.*|.*clid|mc_[ce]id|_hs.*|_ga|_gl)$/;
+
+/** Return one form for the addresses of a page.
+ * @param {string} address a path and a query */
+function simplifyAddress(address) {
+  const [path, query = ""] = address.split(/\?(.*)/);
+  const kept = query.split("&").filter((part) => part && !TRACKING.test(part.split("=")[0]));
+  return path.replace(/\/index\.\w+$/, "/") + (kept.length ? `?${kept.join("&")}` : "");
 }
 
 /** The number of elements with each content so far: exercises often start from the same code.
@@ -133,10 +145,12 @@ class JavaPlayground extends HTMLElement {
     const { parent, createEditor } = await mount(this, "embedded");
     const original = this.#readProject();
     const gateway = new Gateway(new URL(this.getAttribute("gateway") ?? OWN_URL, document.baseURI));
-    const content = `:${location.pathname}${location.search}:${this.id}:${hashOf(contentOf(original))}`;
+    const content = `:${this.id}:${hashOf(contentOf(original))}`;
     const number = (occurrences.get(content) ?? 0) + 1;
     occurrences.set(content, number);
-    const saved = new SavedProjects(`${content}:${number}`);
+    const address = simplifyAddress(location.pathname + location.search);
+    gatherEmbedded(address, `${content}:${number}`, simplifyAddress);
+    const saved = new SavedProjects(`:${address}${content}:${number}`);
     const playground = new Playground({ parent, gateway, saved, originals: [original], createEditor });
     this.#playground = playground;
     addAnnouncer(parent);
@@ -160,9 +174,20 @@ class JavaPlayground extends HTMLElement {
           revealNotice();
         },
       );
+    // Reset and other tabs displace versions.
+    const earlier = button(
+      { class: "plain", hidden: !playground.canRestore },
+      () => playground.restore(),
+      "Earlier",
+    );
+    earlier.title = "Show an earlier version of your code";
+    playground.workspace.addEventListener("change", () =>
+      earlier.toggleAttribute("hidden", !playground.canRestore),
+    );
     playground.toolbar.append(
       el("span", { class: "gap" }),
       drawSizeMenu(parent),
+      earlier,
       button({ class: "plain" }, reset, "Reset"),
       button(
         { class: "plain" },

@@ -4,7 +4,7 @@ import { addAnnouncer } from "./announcer.js";
 import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
 import { menu } from "./dialogs.js";
-import { checkSize, downloadProject, listDropped, openFiles, SizeError } from "./disk.js";
+import { checkSize, convertData, downloadProject, listDropped, openFiles, SizeError } from "./disk.js";
 import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -12,9 +12,10 @@ import { setUpHeader } from "./header.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
 import { IS_FRAMED, offerOwnTab, openTab } from "./own-tab.js";
-import { PageProjects } from "./page-projects.js";
 import { Playground } from "./playground.js";
-import { baseName, listMissing, measureFiles, parseProject } from "./project.js";
+import { baseName, measureFiles, nameProject, parseProject } from "./project.js";
+import { showProjects } from "./project-dialog.js";
+import { ProjectList } from "./project-list.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
 import { fitsWithSilence, silence } from "./silence.js";
 import { addHeightSplitter } from "./splitter.js";
@@ -31,13 +32,30 @@ const framedLink = IS_FRAMED && location.hash.startsWith(PREFIX) ? location.sear
 const assigned = framedLink ? await fromFragment(location.hash).catch(() => null) : null;
 // The header's links would drop the frame's own, and with it the student's work.
 if (framedLink) document.querySelector("nav")?.style.setProperty("visibility", "hidden");
-const saved = new PageProjects(framedLink);
-/** A frame with its own projects can also open those of the gateway's page. */
-const commonProjects = framedLink ? new PageProjects("").listAll() : [];
+const saved = new ProjectList(framedLink);
+await saved.read();
 const originals = [...(assigned ? [assigned.project] : []), ...Object.values(EXAMPLES), BLANK];
 const playground = new Playground({ parent, gateway, saved, originals, createEditor });
 const { notice, workspace } = playground;
 addHeightSplitter(playground.runner.element);
+
+/** Open a further project, and offer the way back to the user's work.
+ * @type {(project: Project, options?: {text?: string, warning?: boolean, isViewed?: boolean}) => void} */
+function openProject(project, { text = "", warning = false, isViewed = false } = {}) {
+  if (playground.modified) playground.save();
+  const previous = playground.modified ? saved.current : undefined;
+  playground.show(saved.open(project, isViewed));
+  if (previous && previous !== saved.current)
+    playground.announce(`${text} ${nameProject(previous)} stays under Project, Your projects.`.trim(), {
+      warning,
+      action: ["Go back", () => openEntry(previous)],
+    });
+  else if (text) playground.announce(text, { warning });
+}
+
+/** A project of another page is copied, so that this page finds it again.
+ * @param {ProjectEntry} [entry] */
+const openEntry = (entry) => playground.show(saved.open(entry?.project ?? originals[0], false, entry?.name));
 
 /** @param {string[]} names of files that were read as Windows-1252 */
 function describeConverted(names) {
@@ -73,62 +91,41 @@ function showOpened(opened) {
   const jdk = Number(project.java) >= (release ?? 0) ? null : chooseJdk(release, offered, standard);
   const tooOld = release && offered.length && release > Math.max(...offered);
   const java = jdk ?? (release && !tooOld && Number(project.java) < release ? "" : project.java);
-  const next = fresh
-    ? { files, layout, java }
-    : { ...project, files: [...kept, ...files], active: files[0].name };
   const warnings = listWarnings(opened);
   if (tooOld) warnings.push(`The project is for Java ${release}, which this server lacks.`);
-  const replaces = fresh || kept.length < project.files.length;
+  const displaced = fresh ? [] : project.files.filter((file) => !kept.includes(file));
   const text = [
     `Opened ${count(files.length, "file")}${jdk ? ` for Java ${jdk}` : ""}.`,
     skipped.length &&
       `Skipped ${count(skipped.length, "hidden, generated or unused file")} (${skipped[0]}${skipped.length > 1 ? ", …" : ""}).`,
     ...warnings,
-    replaces && playground.modified && `Your ${fresh ? "project" : "version"} was replaced.`,
+    displaced.length &&
+      `The earlier ${listNames(displaced.map(({ name }) => name))} ${displaced.length > 1 ? "are" : "is"} under Deleted.`,
   ]
     .filter(Boolean)
     .join(" ");
-  if (replaces) playground.replace(parseProject(next), text, warnings.length > 0);
-  else {
-    workspace.load(parseProject(next));
-    if (warnings.length) playground.announce(text, { warning: true });
-  }
-}
-
-/** Take only the files that the browser could not store, since the sources on disk lack the user's edits.
- * @type {(found: ProjectFile[], openAll: () => void) => void} */
-function addMissing(found, openAll) {
-  const files = [...playground.project.files, ...found];
-  checkSize(measureFiles(files));
-  workspace.load(parseProject({ ...playground.project, files }));
+  const warning = warnings.length > 0;
+  if (fresh) return openProject(parseProject({ files, layout, java }), { text, warning });
+  const deleted = [...(project.deleted ?? []), ...displaced];
+  workspace.load(parseProject({ ...project, files: [...kept, ...files], active: files[0].name, deleted }));
   playground.save();
-  const missing = listMissing(playground.project);
-  const rest = missing.length ? ` Still missing: ${listNames(missing)}.` : "";
-  playground.announce(
-    `Added ${count(found.length, "file")} that the browser can't store. Your edits stay.${rest}`,
-    {
-      warning: missing.length > 0,
-      action: ["Open all files instead", openAll],
-    },
-  );
+  if (warning || displaced.length) playground.announce(text, { warning });
 }
 
 /**
  * @param {Promise<import("./disk.js").Chosen[]> | import("./disk.js").Chosen[]} chosen
  * @param {import("./disk.js").Substitute} [substitute]
  */
-async function open(chosen, substitute, missing = listMissing(playground.project)) {
+async function open(chosen, substitute) {
   try {
     const opened = await openFiles(await chosen, substitute);
-    const found = opened.files.filter(({ name }) => missing.includes(name));
-    if (found.length) addMissing(found, () => open(chosen, substitute, []));
-    else showOpened(opened);
+    showOpened(convertData(opened, opened.layout ? [] : playground.project.files));
   } catch (error) {
     const text = `Nothing was opened: ${messageOf(error)}.`;
     if (error instanceof SizeError && fitsWithSilence(error.files, measureFiles(playground.project.files)))
       playground.announce(`${text} Sound is not played here, and the project fits without its music.`, {
         warning: true,
-        action: ["Open with silent music", () => open(chosen, silence, missing)],
+        action: ["Open with silent music", () => open(chosen, silence)],
       });
     else playground.announce(text, { error: true });
   }
@@ -199,26 +196,13 @@ async function share() {
   }
 }
 
-/** @param {Project} project */
-function showCopy(project) {
-  saved.noteViewed(project, playground.project);
-  playground.replace(project);
-}
-
-/** Each call shows an older one. */
-function copyCommonProject() {
-  const [project] = commonProjects.splice(0, 1);
-  commonProjects.push(project);
-  showCopy(project);
-}
-
 async function followLink() {
   const { hash } = location;
   if (!hash.startsWith(PREFIX)) return;
   try {
     const { project, step } = assigned ?? (await fromFragment(hash));
     if (!assigned) {
-      showCopy(project);
+      openProject(project, { isViewed: true });
       history.replaceState(null, "", hash); // until the project is changed
     } else if (playground.modified) return; // the step belongs to other code
     if (step && !plain) playground.runner.start("trace", step);
@@ -267,7 +251,7 @@ async function loadRuntimes() {
 const pickFiles = filePicker({ id: "pick-files", multiple: true });
 const pickFolder = filePicker({ id: "pick-folder", webkitdirectory: true });
 /** @param {Project} project */
-const startFrom = (project) => playground.replace({ ...project, java: playground.project.java });
+const startFrom = (project) => openProject({ ...project, java: playground.project.java });
 
 playground.toolbar.append(
   javaChoice,
@@ -276,14 +260,13 @@ playground.toolbar.append(
   menu("Project", () => {
     /** @type {[string, () => unknown][]} */
     const items = [
+      ["Your projects…", () => showProjects(playground, saved, openEntry)],
       ["New project", () => startFrom(BLANK)],
       ["Open files or a zip…", () => pickFiles.click()],
       ["Open a folder…", () => pickFolder.click()],
       ["Download", () => downloadProject(playground.project)],
     ];
-    if (assigned) items.push(["Reset to the starter code", () => playground.replace(assigned.project)]);
-    if (playground.canRestore) items.push(["Restore an earlier project", () => playground.restore()]);
-    if (commonProjects.length) items.push(["Restore from other pages", copyCommonProject]);
+    if (assigned) items.push(["Reset to the starter code", () => openProject(assigned.project)]);
     return items;
   }),
   button({ class: "plain" }, share, icon("share"), "Share"),
@@ -299,6 +282,13 @@ workspace.addEventListener("change", () => {
   // A reload must not bring back the project of the link.
   if (location.hash && !framedLink) history.replaceState(null, "", location.pathname + location.search);
   if (javaChoice.value !== playground.project.java) showJavaChoice();
+});
+saved.addEventListener("outdated", (event) => {
+  const entry = /** @type {CustomEvent<ProjectEntry>} */ (event).detail;
+  // An unsaved edit of this tab becomes a further version.
+  if (!saved.current || !saved.isUnchanged(playground.project, saved.current)) return;
+  saved.current = entry;
+  if (!saved.isUnchanged(playground.project, entry)) playground.show(structuredClone(entry.project));
 });
 playground.runner.addEventListener("state", () => {
   if (!runtimes?.runtimes.length && !playground.runner.running) loadRuntimes(); // the cluster was still starting

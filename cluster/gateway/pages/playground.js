@@ -1,37 +1,29 @@
 // A playground: a workspace and a runner, with their toolbar and the saved project.
 
 import { Notice } from "./dialogs.js";
-import { button, el, icon } from "./dom.js";
-import { contentOf, hasOnlyTests, isTest, listMissing, stemOf } from "./project.js";
+import { button, el, icon, ignoreDoubleClicks } from "./dom.js";
+import { contentOf, hasOnlyTests, isTest, stemOf } from "./project.js";
 import { Runner } from "./runner.js";
+import { SavedProjects } from "./saved.js";
 import { splitter } from "./splitter.js";
-import { listNames, messageOf } from "./text.js";
+import { messageOf } from "./text.js";
 import { Workspace } from "./workspace.js";
 
 const SAVE_DELAY_MS = 300;
 const NOT_STORED = "The browser can't store this project: it will be lost when you close the page.";
-/** Warnings by how much of a replaced project is stored. */
-const RESTORE_WARNINGS = {
-  whole: "",
-  sources: "Its sources are kept, but its larger files only until you leave the page.",
-  nothing: "You can restore it only until you leave the page.",
-};
-
-/** @param {string[]} names */
-const describeOmitted = (names) =>
-  names.length
-    ? `The browser can't store this whole project. It keeps your sources, but not ${listNames(names)}. Download the project to keep everything.`
-    : "";
+const NOT_KEPT = "You can restore it only until you leave the page.";
 
 export class Playground {
   notice = new Notice();
   toolbar = el("div", { id: "toolbar" });
   #saved;
+  /** Keeps what `replace` displaces. A list of projects needs none, as each project stays in the list. */
+  #versions;
   #originals;
   #notStored;
   #saveTimer = 0;
-  /** Empty while the browser stores the whole project. */
-  #storageWarning = "";
+  /** Whether the browser has taken the last version of the project. */
+  #isStored = true;
   /** The text of the last announcement; it is in the page while the notice shows it.
    * @type {Element | null} */
   #announced = null;
@@ -68,7 +60,7 @@ export class Playground {
    * @param {object} parts
    * @param {HTMLElement} parts.parent
    * @param {import("./gateway.js").Gateway} parts.gateway
-   * @param {import("./saved.js").SavedProjects} parts.saved
+   * @param {SavedProjects | import("./project-list.js").ProjectList} parts.saved
    * @param {Project[]} parts.originals projects that are not the user's work; a first visit gets the first one
    * @param {(parent: HTMLElement, hooks: EditorHooks) => Editor} parts.createEditor
    * @param {string} [parts.notStored] the warning that the browser can't store the project
@@ -77,6 +69,7 @@ export class Playground {
     this.element = parent;
     this.gateway = gateway;
     this.#saved = saved;
+    this.#versions = saved instanceof SavedProjects ? saved : null;
     this.#notStored = notStored;
     this.testButton.hidden = !gateway.runsTests;
     this.#originals = new Set(originals.map(contentOf));
@@ -101,7 +94,6 @@ export class Playground {
     this.#listen();
     this.#showInputs();
     this.#showState();
-    this.#showMissing();
   }
 
   get project() {
@@ -110,11 +102,11 @@ export class Playground {
 
   /** Whether the project has work of the user. */
   get modified() {
-    return this.#hasWork(this.project);
+    return this.hasWork(this.project);
   }
 
   /** @param {Project} project */
-  #hasWork(project) {
+  hasWork(project) {
     return (
       !this.#originals.has(contentOf(project)) &&
       project.files.some((file) => file.base64 ?? file.text.trim())
@@ -122,10 +114,11 @@ export class Playground {
   }
 
   get canRestore() {
-    return this.#saved.replaced(this.project).length > 0;
+    return Boolean(this.#versions?.replaced(this.project).length);
   }
 
-  /** Show a notice about the user's last action. The next edit or run removes it.
+  /** Show a notice about the user's last action. The next edit or run removes it, unless it is made
+   * `lasting` because work may be lost.
    * @type {(text: string, options?: Parameters<Notice["show"]>[1] & {warning?: boolean}) => void} */
   announce(text, options = {}) {
     this.notice.show(text, options);
@@ -134,66 +127,46 @@ export class Playground {
   }
 
   #clearAnnouncement() {
-    if (this.#announced?.isConnected) this.notice.clear();
+    if (this.#announced?.isConnected && !this.#announced.matches(".lasting")) this.notice.clear();
   }
 
   /** Show another project, and keep the user's for `restore`.
-   * @type {(project: Project, text?: string, warning?: boolean) => void} */
-  replace(project, text = "", warning = false) {
+   * @type {(project: Project, text?: string) => void} */
+  replace(project, text = "") {
     const keep = this.modified && contentOf(project) !== contentOf(this.project);
     this.#keepOtherTab();
-    const kept = keep
-      ? this.#saved.setReplaced([...this.#saved.replaced(this.project), this.project])
-      : "whole";
-    this.#load(structuredClone(project));
-    const message = [
-      text || (keep && "Your project was replaced."),
-      RESTORE_WARNINGS[kept],
-      this.#storageWarning,
-    ].filter(Boolean);
+    const isKept =
+      !keep || this.#versions?.setReplaced([...this.#versions.replaced(this.project), this.project]);
+    this.show(structuredClone(project));
+    const message = [text || (keep && "Your project was replaced."), !isKept && NOT_KEPT].filter(Boolean);
     if (!message.length) return;
-    const error = kept !== "whole" || this.#storageWarning !== "";
     this.announce(message.join(" "), {
-      error,
-      warning,
+      error: !isKept,
       action: keep ? ["Restore it", () => this.restore()] : undefined,
     });
-    if (error) this.#announced = null; // work may be lost, so the notice stays
+    if (!isKept) this.#announced?.classList.add("lasting");
   }
 
   /** Each call brings back an older project; the current one becomes the oldest. */
   restore() {
-    const replaced = this.#saved.replaced(this.project);
+    const replaced = this.#versions?.replaced(this.project) ?? [];
     const last = replaced.pop();
-    if (!last) return;
-    const other = this.#saved.findConflict()?.other;
+    if (!this.#versions || !last) return;
+    const other = this.#versions.findConflict()?.other;
     const displaced = other ? [other, this.project] : [this.project];
-    this.#saved.setReplaced([...displaced.filter((project) => this.#hasWork(project)), ...replaced]);
-    this.#load(last);
+    this.#versions.setReplaced([...displaced.filter((project) => this.hasWork(project)), ...replaced]);
+    this.show(last);
   }
 
-  /** @param {Project} project */
-  #load(project) {
+  /** Put a project into the editor, and save it.
+   * @param {Project} project */
+  show(project) {
     this.notice.clear();
     this.runner.reset();
     this.workspace.load(project);
     this.#showInputs();
-    this.#showMissing();
-    this.#storageWarning = "";
+    this.#isStored = true;
     this.#store();
-  }
-
-  #showMissing() {
-    const missing = listMissing(this.project);
-    if (!missing.length) return;
-    const forget = () => {
-      this.project.missing = undefined;
-      this.save();
-    };
-    this.notice.show(
-      `The browser kept your sources, but had no room for ${listNames(missing)}. Open the folder, zip or files again to add what is missing; your edits stay.`,
-      { error: true, action: ["Continue without", forget] },
-    );
   }
 
   /** @type {(...added: Parameters<FileAdder>) => Promise<void>} */
@@ -208,8 +181,8 @@ export class Playground {
   }
 
   #listen() {
-    this.#runButton.addEventListener("click", ({ detail: clicks }) => {
-      if (clicks > 1) return; // a double click on Stop would discard the program's files
+    ignoreDoubleClicks(this.#runButton); // a second Stop would discard the program's files
+    this.#runButton.addEventListener("click", () => {
       if (this.runner.running) this.runner.stop();
       else this.#run();
     });
@@ -218,7 +191,8 @@ export class Playground {
     };
     this.workspace.addEventListener("change", scheduleSave);
     this.workspace.addEventListener("change", () => this.#clearAnnouncement());
-    this.workspace.addEventListener("select", scheduleSave);
+    // Looking at the files of an outdated tab must not bring back its version.
+    this.workspace.addEventListener("select", () => this.#versions?.findConflict() || scheduleSave());
     for (const name of ["pagehide", "visibilitychange"])
       window.addEventListener(name, () => this.#saveTimer && this.save());
     this.runner.addEventListener("state", () => {
@@ -252,11 +226,11 @@ export class Playground {
   /** Browser tabs share one stored project. Another tab's work becomes a replaced project, in exchange for
    * this tab's previous version, which that tab has kept likewise. */
   #keepOtherTab() {
-    const { other, own } = this.#saved.findConflict() ?? {};
-    if (!other || !this.#hasWork(other)) return;
+    const { other, own } = this.#versions?.findConflict() ?? {};
+    if (!this.#versions || !other || !this.hasWork(other)) return;
     const outdated = own && contentOf(own);
-    const rest = this.#saved.replaced(other).filter((project) => contentOf(project) !== outdated);
-    this.#saved.setReplaced([...rest, other]);
+    const rest = this.#versions.replaced(other).filter((project) => contentOf(project) !== outdated);
+    this.#versions.setReplaced([...rest, other]);
   }
 
   /** Store the project in the browser now. */
@@ -265,13 +239,18 @@ export class Playground {
     this.#store();
   }
 
-  #store() {
+  async #store() {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = 0;
-    const stored = this.#saved.save(this.project);
-    const warning = stored ? describeOmitted(this.#saved.omitted) : this.#notStored;
-    if (warning && warning !== this.#storageWarning) this.notice.show(warning, { error: true });
-    this.#storageWarning = warning;
+    const isStored = await this.#saved.save(this.project);
+    if (!isStored && this.#isStored) {
+      // The warning joins an announcement, whose button may be the only way back.
+      if (!this.#announced?.isConnected) this.announce("");
+      this.#announced?.append(` ${this.#notStored}`);
+      this.#announced?.classList.add("lasting");
+      this.notice.element.className = "error";
+    }
+    this.#isStored = isStored;
   }
 
   #run() {

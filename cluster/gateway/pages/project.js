@@ -45,44 +45,42 @@ export function describeLargest(files) {
   return `The largest files: ${largest.map(({ name, size }) => `${name} (${formatSize(size)})`).join(", ")}`;
 }
 
+/** @type {(value: any) => ProjectFile} */
+const parseFile = ({ name, text, base64, access }) => ({
+  ...(base64 === undefined
+    ? { name: String(name), text: isSource({ name }) ? String(text).replace(/\r\n?/g, "\n") : String(text) }
+    : { name: String(name), text: "", base64: String(base64) }),
+  ...(["readonly", "hidden"].includes(access) && { access }),
+});
+
 /** Validate a stored or shared project.
  * @type {(value: any) => Project} */
 export function parseProject(value) {
   /** @type {any[]} */
   const listed = migrateProject(value).files;
   if (!listed.length || listed.length > FILES_MAX) throw new Error(`a project has 1 to ${FILES_MAX} files`);
-  /** @type {ProjectFile[]} */
-  const files = listed.map(({ name, text, base64, access }) => ({
-    ...(base64 === undefined
-      ? { name: String(name), text: isSource({ name }) ? String(text).replace(/\r\n?/g, "\n") : String(text) }
-      : { name: String(name), text: "", base64: String(base64) }),
-    ...(["readonly", "hidden"].includes(access) && { access }),
-  }));
+  const files = listed.map(parseFile);
   if (new Set(files.map((file) => file.name)).size < files.length)
     throw new Error("two files have the same name");
   const visible = files.filter(isVisible);
   if (!visible.length) throw new Error("all files are hidden");
-  const start =
-    visible.find((file) => isSource(file) && hasMain(file.text)) ?? visible.find(isSource) ?? visible[0];
-  const missing = listMissing({
-    files,
-    missing: Array.isArray(value.missing) ? value.missing.slice(0, FILES_MAX).map(String) : [],
-  });
   return {
     files,
-    active: (visible.find((file) => file.name === value.active) ?? start).name,
+    active: (visible.find((file) => file.name === value.active) ?? findStart(visible)).name,
     args: String(value.args ?? ""),
     stdin: String(value.stdin ?? ""),
     java: String(value.java ?? "").match(/^[0-9]{1,3}$/)?.[0] ?? "",
     ...(value.layout && { layout: makeLayout(value.layout) }),
-    ...(missing.length > 0 && { missing }),
+    ...(value.deleted && { deleted: value.deleted.map(parseFile) }),
   };
 }
 
-/** List the files that the browser could not store, and that the project has not got back.
- * @type {(project: Pick<Project, "files" | "missing">) => string[]} */
-export const listMissing = ({ files, missing = [] }) =>
-  missing.filter((name) => !files.some((file) => file.name === name));
+/** @param {ProjectFile[]} files */
+const findStart = (files) =>
+  files.find((file) => isSource(file) && hasMain(file.text)) ?? files.find(isSource) ?? files[0];
+
+/** @param {{name?: string, project: Project}} entry */
+export const nameProject = ({ name, project }) => name || stemOf(findStart(project.files).name);
 
 /** Return a text that is equal for projects with the same content.
  * @param {Project} project */

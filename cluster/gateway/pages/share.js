@@ -37,7 +37,9 @@ function parseStep({ test, last, seed, typed, bookmark: { position, line, view }
 
 /** @type {(project: Project, step?: TraceChoice | null) => Promise<string>} */
 export async function toFragment(project, step) {
-  const json = new TextEncoder().encode(JSON.stringify({ ...project, ...(step && { step }) }));
+  const json = new TextEncoder().encode(
+    JSON.stringify({ ...project, deleted: undefined, ...(step && { step }) }),
+  );
   if (json.length > SHARED_MAX) throw new Error(TOO_LARGE);
   const base64 = toBase64(await transform(new CompressionStream("deflate-raw"), json));
   return PREFIX + base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");

@@ -1,8 +1,8 @@
 // The editing half of a playground: file tabs, the editor and the list of problems.
 
 import { Assistant } from "./assist.js";
-import { ask } from "./dialogs.js";
-import { button, download, el, icon, iconButton, keepFocus } from "./dom.js";
+import { ask, menu } from "./dialogs.js";
+import { button, download, el, icon, iconButton, ignoreDoubleClicks, keepFocus } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
@@ -67,9 +67,6 @@ export class Workspace extends EventTarget {
   #failed = -1;
   /** @type {Map<ProjectFile, EditorDiagnostic[]>} */
   #diagnostics = new Map();
-  /** Deleted files with their positions, the latest last.
-   * @type {{file: ProjectFile, index: number}[]} */
-  #deleted = [];
   #tabs = el("div", { id: "tabs", role: "tablist", "aria-label": "Files" });
   #host = el("div", { id: "editor" });
   #binary = el("div", { id: "binary", hidden: true });
@@ -80,6 +77,11 @@ export class Workspace extends EventTarget {
   #expandButton = iconButton("down", "All problems", () => this.#toggleProblems());
   #renameButton = iconButton("rename", "Rename file", () => this.#rename());
   #removeButton = iconButton("remove", "Delete file", () => this.#remove());
+  #deletedMenu = menu("Deleted", () =>
+    (this.project.deleted ?? [])
+      .toReversed()
+      .map((file) => [`Restore ${baseName(file.name)}`, () => this.#restore(file)]),
+  );
 
   /**
    * @param {object} parts
@@ -99,9 +101,11 @@ export class Workspace extends EventTarget {
       "div",
       { id: "file-actions" },
       iconButton("add", "New file", () => this.createFile()),
+      this.#deletedMenu,
       this.#renameButton,
       this.#removeButton,
     );
+    ignoreDoubleClicks(actions);
     const keys = el(
       "span",
       { id: "editor-keys" },
@@ -157,7 +161,6 @@ export class Workspace extends EventTarget {
   /** @param {Project} project */
   load(project) {
     this.project = project;
-    this.#deleted = [];
     this.#showProject();
     this.changed();
   }
@@ -273,40 +276,37 @@ export class Workspace extends EventTarget {
   }
 
   #remove() {
+    const { project } = this;
     const file = this.#file;
-    const { files } = this.project;
-    const index = files.indexOf(file);
+    const index = project.files.indexOf(file);
     const tab = this.#visible.indexOf(file);
-    files.splice(index, 1);
+    project.files.splice(index, 1);
+    project.deleted = [...(project.deleted ?? []), file];
     this.#show(this.#visible[Math.max(0, tab - 1)]);
     this.focus();
     this.changed();
-    this.#deleted.push({ file, index });
-    this.#offerUndo();
+    this.#notice.show(`${file.name} was deleted.`, { action: ["Undo", () => this.#restore(file, index)] });
   }
 
-  #offerUndo() {
-    const last = this.#deleted.at(-1);
-    if (last)
-      this.#notice.show(`${last.file.name} was deleted.`, { action: ["Undo", () => this.#undelete()] });
-  }
-
-  #undelete() {
-    const last = this.#deleted.at(-1);
-    if (!last) return;
-    const { file, index } = last;
-    if (this.project.files.some(({ name }) => name === file.name)) {
-      this.#notice.show(`There is another ${file.name} now. Rename it first.`, {
-        error: true,
-        action: ["Undo", () => this.#undelete()],
-      });
+  /** A file that has its name meanwhile takes its place among the deleted ones.
+   * @param {ProjectFile} file */
+  #restore(file, index = this.project.files.length) {
+    const { files, deleted = [] } = this.project;
+    if (!deleted.includes(file)) return;
+    const other = files.find(({ name }) => name === file.name);
+    if (other ? other.access : files.length >= FILES_MAX) {
+      const cause = other ? "a locked file has its name" : `a project has at most ${FILES_MAX} files`;
+      this.#notice.show(`${file.name} can't be restored: ${cause}.`, { error: true });
       return;
     }
-    this.#deleted.pop();
-    this.project.files.splice(index, 0, file);
+    deleted.splice(deleted.indexOf(file), 1);
+    if (other) deleted.push(...files.splice(files.indexOf(other), 1, file));
+    else files.splice(index, 0, file);
     this.#show(file);
+    this.focus();
     this.changed();
-    this.#offerUndo();
+    if (other) this.#notice.show(`The other ${file.name} is under Deleted now.`);
+    else this.#notice.clear();
   }
 
   #showProject() {
@@ -373,6 +373,7 @@ export class Workspace extends EventTarget {
     this.#tabs.replaceChildren(...tabs);
     if (focused) tabs[files.indexOf(this.#file)].focus();
     const locked = Boolean(this.#file.access);
+    this.#deletedMenu.hidden = !this.project.deleted?.length;
     this.#renameButton.disabled = locked;
     this.#removeButton.disabled = locked || files.length === 1;
     this.element.classList.toggle("single", !locked && files.length === 1);

@@ -97,12 +97,6 @@ export class Drafts extends SavedProjects {
     return this.complete(project);
   }
 
-  /** A part of a draft would count as an edit, and delete the other files from the server's draft.
-   * @param {Project} project */
-  listForms(project) {
-    return [project];
-  }
-
   /** Return whether the playground needs no warning: only a practice draft depends on the browser alone.
    * @param {Project} project */
   save(project) {

@@ -1,0 +1,128 @@
+// The projects of the playground's page. Only `remove` ends one. Each edit stores its project under a new key
+// and deletes the previous key, so a browser tab that has missed another tab's edit adds a version beside it.
+
+import { readEntries, writeEntries } from "./database.js";
+import { digest } from "./digest.js";
+import { listOldProjects } from "./migrations.js";
+import { contentOf, parseProject } from "./project.js";
+import { read, write } from "./storage.js";
+
+const createKey = () => crypto.getRandomValues(new Uint32Array(3)).join("-");
+
+/** Return a text that is equal for projects that differ only in their open file.
+ * @param {Project} project */
+const identify = (project) => contentOf(project) + JSON.stringify([project.java, project.deleted ?? []]);
+
+/** Dispatches `outdated` when another browser tab has edited the open project, with the new entry. */
+export class ProjectList extends EventTarget {
+  /** A copy of the database, and what it has refused, newest first.
+   * @type {ProjectEntry[]} */
+  entries = [];
+  /** The entry of the project in the editor.
+   * @type {ProjectEntry | undefined} */
+  current;
+  /** For each entry that the database has refused, the keys of its stored versions.
+   * @type {Map<string, string[]>} */
+  #refused = new Map();
+  /** @type {Promise<unknown>} */
+  #writing = Promise.resolve();
+  #tabs = new BroadcastChannel("javacluster:projects");
+
+  /** @param {string} framedLink the query and the fragment of a frame that has its own projects, or empty */
+  constructor(framedLink) {
+    super();
+    this.place = framedLink && `:frame:${digest(framedLink)}`;
+  }
+
+  async read() {
+    this.#apply({ removed: [], added: await readEntries() });
+    const { added, forget } = listOldProjects(parseProject);
+    if (added.length && (await this.#change({ removed: added.map(({ key }) => key), added }))) forget();
+    this.#tabs.onmessage = ({ data }) => this.#follow(data);
+  }
+
+  /** A reload gives each tab its own project. A new tab gets the newest one, but prefers the user's to a link's. */
+  load() {
+    const id = read("sessionStorage", `javacluster:open${this.place}`);
+    const own = this.entries.filter(({ place }) => place === this.place);
+    this.current = own.find((entry) => entry.id === id) ?? own.find(({ isViewed }) => !isViewed) ?? own[0];
+    return this.current ? structuredClone(this.current.project) : null;
+  }
+
+  /** Make a project the current one, and return a copy to edit. It gets an entry, unless this page has its content.
+   * @type {(project: Project, isViewed: boolean, name?: string) => Project} */
+  open(project, isViewed, name = "") {
+    const own = this.entries.filter(({ place }) => place === this.place);
+    const content = contentOf(project) + project.java;
+    this.current =
+      own.find((entry) => entry.project === project) ??
+      own.find((entry) => contentOf(entry.project) + entry.project.java === content);
+    if (!this.current) this.#store(project, isViewed, name);
+    return structuredClone(this.current?.project ?? project);
+  }
+
+  /** Return whether the project will outlast the browser tab.
+   * @param {Project} project the current one */
+  async save(project) {
+    const { current } = this;
+    if (!current || this.#refused.has(current.key) || !this.isUnchanged(project, current))
+      this.#store(project, false, current?.name ?? "");
+    const { id, key } = /** @type {ProjectEntry} */ (this.current);
+    write("sessionStorage", `javacluster:open${this.place}`, id);
+    await this.#writing;
+    return !this.#refused.has(key);
+  }
+
+  /** @type {(project: Project, entry: ProjectEntry) => boolean} */
+  isUnchanged(project, entry) {
+    return identify(project) === identify(entry.project);
+  }
+
+  /** @type {(entry: ProjectEntry, name: string) => Promise<boolean>} */
+  rename(entry, name) {
+    const renamed = { ...entry, key: createKey(), name };
+    if (entry === this.current) this.current = renamed;
+    return this.#change({ removed: [entry.key], added: [renamed] });
+  }
+
+  /** @param {ProjectEntry} entry */
+  remove(entry) {
+    if (entry === this.current) this.current = undefined;
+    return this.#change({ removed: [entry.key], added: [] });
+  }
+
+  /** @type {(project: Project, isViewed: boolean, name: string) => void} */
+  #store(project, isViewed, name) {
+    const { current, place } = this;
+    const fields = { id: current?.id ?? createKey(), key: createKey(), place, name, isViewed };
+    this.current = { ...fields, changed: Date.now(), project: structuredClone(project) };
+    this.#change({ removed: current ? [current.key] : [], added: [this.current] });
+  }
+
+  /** @param {ProjectChange} change */
+  #change({ removed, added }) {
+    const change = { removed: removed.flatMap((key) => this.#refused.get(key) ?? key), added };
+    this.#apply({ removed, added });
+    const writing = writeEntries(change).then((isStored) => {
+      if (isStored) this.#tabs.postMessage(change);
+      else for (const { key } of added) this.#refused.set(key, change.removed);
+      return isStored;
+    });
+    this.#writing = writing;
+    return writing;
+  }
+
+  /** @param {ProjectChange} change */
+  #apply({ removed, added }) {
+    const kept = this.entries.filter(({ key }) => !removed.includes(key));
+    this.entries = [...added, ...kept].sort((one, other) => other.changed - one.changed);
+  }
+
+  /** @param {ProjectChange} change that another tab has made */
+  #follow(change) {
+    this.#apply(change);
+    const next = change.added.find(({ id }) => id === this.current?.id);
+    if (next && change.removed.includes(this.current?.key ?? ""))
+      this.dispatchEvent(new CustomEvent("outdated", { detail: next }));
+  }
+}
