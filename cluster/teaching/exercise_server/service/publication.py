@@ -1,4 +1,16 @@
-"""Stores a new version of an exercise with its rules, and adds the exercise to a course."""
+"""Stores a new version of an exercise with its rules, and adds the exercise to a course.
+
+Courses share an exercise, so a publication must decide whom it reaches:
+
+- One that names no course is for everybody. So is one that names the exercise's only course, if nobody else
+  has the exercise: its rules become the exercise's own, which the practice link and later courses start from.
+- One that names a course while others have the exercise is only for that course. A teacher who prepares the
+  next term must not change a running one, so the others keep their version, and the rules become the course's
+  own. The exception is `practice`, because the practice link belongs to no course.
+- An archived course always keeps its version, because its grades are final.
+
+A cohort keeps a version by pinning it. Without a pin, it has the newest.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +21,7 @@ import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import STUDENTS_MAX, Publication, RulesAsked
+from cluster.api.exercises import STUDENTS_MAX, Publication, Rules, RulesAsked
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
@@ -17,7 +29,7 @@ from cluster.teaching.exercise_server.service.rules import change_own_rules, cha
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, refuse_archived
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
-from cluster.teaching.exercise_server.store.courses import CourseRecord
+from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.scratch import Extent
 
@@ -52,42 +64,55 @@ def store_publication(
         HttpProblem: 409, the course is archived; 413, a limit is exceeded; 422, the rules are invalid.
     """
     execute = engine.execute
-    record = new.exercise
-    if earlier:
-        record = earlier.with_version(msgspec.structs.replace(record.newest, number=earlier.version + 1))
-    course = _find_course(execute, record, asked)
+    exercise = _number_version(earlier, new.exercise)
+    course = _find_course(execute, exercise, asked)
     refuse_archived(course)
-    offering = courses.find_offering(execute, course, record.id) if course else None
-    is_limited = bool(course or asked.course) and _has_others(execute, record.id, course)
-    common = asked.rules
-    own_rules = offering.own_rules if offering else RulesAsked()
-    if is_limited:
-        common = RulesAsked(practice=asked.rules.practice)
-        own_rules = change_own_rules(
-            record.rules, own_rules, msgspec.structs.replace(asked.rules, practice=UNSET)
-        )
-    record = attrs.evolve(record, rules=change_rules(record.rules, common))
-    own_rules = msgspec.structs.replace(own_rules, **dict.fromkeys(list_overrides(common), UNSET))
-    if course and not offering and not courses.can_offer(engine, course, record.id):
+    offering = courses.find_offering(execute, course, exercise.id) if course else None
+    is_for_one_course = bool(course or asked.course) and _has_others(execute, exercise.id, course)
+    rules, own_rules = _divide_rules(
+        exercise.rules, offering, asked.rules, is_for_one_course=is_for_one_course
+    )
+    if course and not offering and not courses.can_offer(engine, course, exercise.id):
         text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+
+    # The pins come first, because `add_version` deletes the versions that nobody has pinned.
     for cohort in read_cohorts(execute, earlier).values() if earlier else ():
-        if cohort.is_archived or (is_limited and _stays(execute, cohort, course)):
-            _pin(execute, cohort, cohort.version)
-            continue
-        _pin(execute, cohort, None)
-        if cohort.version.number in new.same_tests:
-            attempts.carry_over(execute, cohort.selection, cohort.version.number, record.version)
-    if not exercises.add_version(engine, record, new.content):
+        keeps_version = cohort.is_archived or (is_for_one_course and _is_bystander(execute, cohort, course))
+        _pin(execute, cohort, cohort.version if keeps_version else None)
+        if not keeps_version and cohort.version.number in new.same_tests:  # its attempts need no regrade
+            attempts.carry_over(execute, cohort.selection, cohort.version.number, exercise.version)
+    if not exercises.add_version(engine, attrs.evolve(exercise, rules=rules), new.content):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
-    record = exercises.find(execute, record.id) or record
+
     if asked.course and course is None:
-        course = courses.add(execute, record.tenant, asked.course)
+        course = courses.add(execute, exercise.tenant, asked.course)
     if course:
-        offering = offering or courses.offer(execute, course, record.id)
+        offering = offering or courses.offer(execute, course, exercise.id)
         courses.set_own_rules(execute, attrs.evolve(offering, own_rules=own_rules))
-    record_grades(execute, record, Selection(record.id), RULES_CHANGED, now)
-    return record, course
+    stored = exercises.find(execute, exercise.id) or exercise  # with its new rules and pin
+    record_grades(execute, stored, Selection(stored.id), RULES_CHANGED, now)
+    return stored, course
+
+
+def _number_version(earlier: ExerciseRecord | None, first: ExerciseRecord) -> ExerciseRecord:
+    """Return the exercise with the new version. An existing one keeps its id and its rules."""
+    if earlier is None:
+        return first
+    return earlier.with_version(msgspec.structs.replace(first.newest, number=earlier.version + 1))
+
+
+def _divide_rules(
+    rules: Rules, offering: Offering | None, asked: RulesAsked, *, is_for_one_course: bool
+) -> tuple[Rules, RulesAsked]:
+    """Return the exercise's new rules, and those that the publication's course overrides."""
+    own_rules = offering.own_rules if offering else RulesAsked()
+    if is_for_one_course:
+        own_rules = change_own_rules(rules, own_rules, msgspec.structs.replace(asked, practice=UNSET))
+        return change_rules(rules, RulesAsked(practice=asked.practice)), own_rules
+    # The course's earlier value of a rule would hide the one that was just asked for.
+    own_rules = msgspec.structs.replace(own_rules, **dict.fromkeys(list_overrides(asked), UNSET))
+    return change_rules(rules, asked), own_rules
 
 
 def _find_course(execute: Execute, exercise: ExerciseRecord, asked: Publication) -> CourseRecord | None:
@@ -102,8 +127,11 @@ def _find_course(execute: Execute, exercise: ExerciseRecord, asked: Publication)
     raise invalid("$.course_id", "no course with this id has the exercise")
 
 
-def _stays(execute: Execute, cohort: Cohort, course: CourseRecord | None) -> bool:
-    """Whether a cohort keeps its version when another course gets a new one."""
+def _is_bystander(execute: Execute, cohort: Cohort, course: CourseRecord | None) -> bool:
+    """Whether a cohort has students, or may have some, who are not in this course.
+
+    Outside the courses there may be nobody, and a pin would then only keep an old version in the quota.
+    """
     if cohort.course:
         return cohort.course != course
     return cohort.rules.practice or exercises.count_students(execute, cohort.selection) > 0
