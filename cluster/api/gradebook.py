@@ -63,10 +63,13 @@ class Task(msgspec.Struct, frozen=True):
 
     Attributes:
         files: the paths of the files that students edit, sorted.
+        shown, unprotected: its `--show` and `--unprotected`, or the keys of assignment.yml for them.
     """
 
     title: str
     files: tuple[str, ...]
+    shown: tuple[str, ...] = ()
+    unprotected: bool = False
 
 
 class CourseRulesAsked(RulesChange, frozen=True):

@@ -13,6 +13,7 @@ from urllib.parse import quote
 
 from msgspec import UNSET
 
+from cluster.api.authoring import KeptFiles
 from cluster.api.class_changes import ClassChange, Erasure
 from cluster.api.drafts import DraftAcceptance, ReviewedDraft
 from cluster.api.exercises import (
@@ -177,6 +178,15 @@ class Exercises(TeacherCalls):
     def task(self, exercise: str, course: str = "") -> Task:
         """Return the title and the files that students edit, as a course or the exercise itself has them."""
         return self._call("GET", f"{_locate(exercise)}/task{_select(course)}", Task)
+
+    def kept_files(self, exercise: str, course: str = "") -> KeptFiles | None:
+        """Return the folder of the newest version, or of a course's; None if that version has kept none."""
+        try:
+            return self._call("GET", f"{_locate(exercise)}/files{_select(course)}", KeptFiles)
+        except Rejected as error:
+            if error.path != "$.folder":
+                raise
+            return None
 
     def change(self, exercise: str, rules: RulesAsked) -> Exercise:
         """Change some rules. For example, `RulesAsked(closed=True)` closes the exercise.

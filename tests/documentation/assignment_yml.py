@@ -100,7 +100,7 @@ matches no file is an error, except in `leave_out`. See
     "Doubts": (("confirmed",), "See [doubts](assignments.md#doubts)."),
     "Publishing": (
         ("name", "show", "keep_files"),
-        """These keys stand for the options of `publish` that a new version does not keep. See
+        """These keys stand for options of `publish`. See
 [Publishing](exercises.md#publishing).""",
     ),
     "Further parts of the score": (

@@ -17,6 +17,7 @@ from msgspec.structs import asdict
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
 from cluster.cli.assignment_files import announce_assignment, pass_source
+from cluster.cli.exercises.inherited_options import Options, inherit_options
 from cluster.cli.exercises.kept_files import read_kept_files
 from cluster.cli.exercises.preview import count_changed_grades, print_preview
 from cluster.cli.exercises.rule_options import (
@@ -59,14 +60,19 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
 )
 @rule_options
 @click.option(
-    "--show", multiple=True, metavar="PATTERN", help="Also show these files, such as a data file, locked."
+    "--show",
+    multiple=True,
+    metavar="PATTERN",
+    help="Also show these files, such as a data file, locked. An empty PATTERN shows none.",
 )
 @click.option(
-    "--unprotected", is_flag=True, help="Do not protect the unit tests: a submission can forge their results."
+    "--unprotected/--protected",
+    default=None,
+    help="Do not protect the unit tests: a submission can forge their results.",
 )
 @click.option(
-    "--keep-files",
-    is_flag=True,
+    "--keep-files/--no-keep-files",
+    default=None,
     help="Store the whole folder on the gateway, with the solution, so that you can edit it in a browser.",
 )
 @click.option(
@@ -88,8 +94,8 @@ def publish(
     assignment: Path,
     source: Path,
     *,
-    unprotected: bool,
-    keep_files: bool,
+    unprotected: bool | None,
+    keep_files: bool | None,
     dry_run: bool,
     yes: bool,
     **rules: Any,
@@ -98,24 +104,31 @@ def publish(
 
     ASSIGNMENT is a folder, a zip file or a problem package, as for `grade`; its README.md is the statement.
     The solution is run once, and is stored only with --keep-files or faulty versions. Publishing again makes
-    a new version under the same link, and keeps the rules that you do not name. It does not keep --name,
-    --show, --unprotected and --keep-files, so write them into assignment.yml.
+    a new version under the same link, and keeps the rules and the options --show, --unprotected and
+    --keep-files, unless you or assignment.yml name them again.
     """
     url = gateway or local_cluster(directory).gateway_url
     cluster = connect(url)
     stated = read_stated_settings(source)
     whole = source.resolve()
     name = name or stated.name or (whole.name if whole.is_dir() else whole.stem)
-    keep_files = keep_files or stated.keep_files
     announce = partial(announce_assignment, is_zipped=source != assignment)
     selected = _select_course(cluster, name, course)
-    kept = read_kept_files(assignment, has_options=bool(show) or unprotected) if keep_files else None
+    options = Options(tuple(filter(None, show)) if show else None, unprotected, keep_files)
+    if replaced := cluster.exercises.find(name):
+        offered = _find_course(replaced, selected)
+        options = inherit_options(
+            cluster.exercises, replaced.id, offered.id if offered else "", source, options
+        )
+    keep_files = stated.keep_files if options.keep_files is None else options.keep_files
+    has_options = bool(options.show or options.unprotected)
+    kept = read_kept_files(assignment, has_options=has_options) if keep_files else None
     verified: list[Grade] = []
     with explain_jdk_wait(url), refuse_outside_paths(source if keep_files else None):
         version, warnings = cluster.prepare_exercise(
             source,
-            shown=show,
-            protected=not unprotected,
+            shown=options.show or (),
+            protected=not options.unprotected,
             on_read=announce,
             on_verified=verified.append,
         )
@@ -134,9 +147,9 @@ def publish(
     earlier = cluster.exercises.find(name)
     if earlier is None:
         print_warnings(_report_namesakes(cluster.exercises, name))
-    elif (
-        _warn_of_replacement(cluster.exercises, earlier, selected, version) and not yes and sys.stdin.isatty()
-    ):
+    elif _warn_of_replacement(cluster.exercises, earlier, selected, version) and not yes:
+        if not sys.stdin.isatty():
+            raise ConfigError(shown(f"nothing was published: to replace {name}, pass --yes"))
         click.confirm(shown(f"Replace {name}?"), abort=True, err=True)
     exercise = cluster.exercises.publish(name, version, asked, course=selected.name, course_id=selected.id)
     _report(exercise, is_dry_run=False)

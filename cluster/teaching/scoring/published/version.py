@@ -125,7 +125,10 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
 def describe_task(version: Version) -> Task:
     """Return the title as a gateway shows it, and the files that students edit."""
     title = "".join(each for each in str(version.rubric.assignment.title) if each.isprintable())
-    return Task(title[:TEXT_MAX], tuple(sorted(str(each.name) for each in version.files if not each.locked)))
+    edited = tuple(sorted(str(each.name) for each in version.files if not each.locked))
+    assignment = version.rubric.assignment
+    shown = tuple(map(str, assignment.shown or ()))
+    return Task(title[:TEXT_MAX], edited, shown, bool(assignment.settings.unprotected))
 
 
 def encode_version(version: Version) -> bytes:

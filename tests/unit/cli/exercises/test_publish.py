@@ -41,11 +41,12 @@ def test_another_task_replaces_one_with_attempts_only_after_confirmation(teacher
     assert "version 2" in publish(teacher, "--yes").stdout
 
 
-def test_another_task_gets_a_warning_without_a_terminal(teacher):
+def test_another_task_needs_yes_without_a_terminal(teacher):
     teacher.submit(teacher.world.first, passed=2)
     teacher.version = build_version(title="Bank")
-    ran = publish(teacher)
-    assert ("seems to be another task" in ran.stderr, "version 2" in ran.stdout) == (True, True)
+    assert "pass --yes" in publish(teacher, status=78).stderr
+    assert teacher.exercises.find("twice").version == 1
+    assert "version 2" in publish(teacher, "--yes").stdout
 
 
 def test_another_task_for_students_without_attempts_gets_a_warning_and_no_question(teacher):
