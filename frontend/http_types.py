@@ -2,24 +2,29 @@
 
 from __future__ import annotations
 
+import importlib
+import inspect
 import json
+import pkgutil
 import re
 import shutil
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 import msgspec
 
 from cluster.config import GatewaySettings
-from cluster.gateway.routes.openapi import TYPES, document
+from cluster.gateway.routes.openapi import document
+from cluster.gateway.routes.route import Route
 from cluster.limits import HIGHEST
 from cluster.teaching.exercise_server.routes.openapi import describe_api
 from frontend.packages import HERE, BuildError
 
 OUTPUT = HERE / "http.d.ts"
 
+_ROUTE_PACKAGES = ("cluster.gateway.routes", "cluster.teaching.exercise_server.routes")
 _BANNER = "// Generated from /openapi.json by `python -m frontend lint`. Do not edit."
 _GENERATOR = "json-schema-to-typescript/dist/src/cli.js"
 _OPTIONS = ("--unreachableDefinitions", "--no-additionalProperties", "--ignoreMinAndMaxItems")
@@ -48,13 +53,14 @@ def generate(modules: Path) -> None:
 
 def _read_schemas() -> dict[str, Any]:
     """Return the schemas of all responses, with the fields that the gateway always sends as required."""
+    routes = list(_list_routes())
     part = describe_api(GatewaySettings())
-    described = json.loads(document(HIGHEST, GatewaySettings(), [part]))
+    described = json.loads(document(HIGHEST, GatewaySettings(), routes, parts=[part]))
     operations = (each for item in described["paths"].values() for each in item.values())
     waiting = _REFERENCE.findall(
         json.dumps([each["responses"] for each in operations if "responses" in each])
     )
-    always_sent = dict(_list_always_sent(msgspec.inspect.multi_type_info([*TYPES, *part.types])))
+    always_sent = dict(_list_always_sent(msgspec.inspect.multi_type_info([*list_types(routes), *part.types])))
     schemas: dict[str, Any] = {}
     while waiting:
         if (name := waiting.pop()) not in schemas:
@@ -65,6 +71,22 @@ def _read_schemas() -> dict[str, Any]:
             for field in schema.get("properties", {}).values():
                 field.pop("default", None)  # beside `$ref`, it would make a copy of the type
     return dict(sorted(schemas.items()))
+
+
+def _list_routes() -> Iterator[Route]:
+    """Yield the routes that pages may call. They are read from their classes, so no gateway has to run."""
+    for package in map(importlib.import_module, _ROUTE_PACKAGES):
+        for module in pkgutil.iter_modules(package.__path__, f"{package.__name__}."):
+            for _name, kind in inspect.getmembers(importlib.import_module(module.name), inspect.isclass):
+                for method in vars(kind).values():
+                    yield from getattr(method, "routes", ())
+
+
+def list_types(routes: Iterable[Route]) -> list[type]:
+    """Return the types that these routes name for their bodies and responses."""
+    found: list[type] = []
+    msgspec.to_builtins([(each.response, each.body) for each in routes], enc_hook=found.append)
+    return found
 
 
 def _list_always_sent(node: object) -> Iterator[tuple[str, list[str]]]:

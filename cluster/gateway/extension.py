@@ -7,18 +7,20 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from types import MappingProxyType
 from typing import Any
 
+from cluster.gateway.auth.audience import TOKENS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.jobs.jobs import Service
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.routes.openapi_parts import ApiPart
+from cluster.gateway.routes.openapi_parts import STRING, ApiPart
+from cluster.gateway.routes.route import Route
 
 
 class Extension:
     """An application's additions to a gateway. Each is empty unless a subclass supplies it.
 
     Attributes:
-        variables, query_parameters: as in `NodeSite`.
+        query_parameters: by method and path, the parameters that an endpoint reads.
         page_packages: the scripts and style sheets in their folders `pages` are served below `/pages/`.
         services: they start and stop with the gateway's jobs.
         disabled_paths: the reason why a path and those below it are not served, which their 404 gives.
@@ -33,6 +35,13 @@ class Extension:
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         """Return the paths, methods and handlers."""
         return ()
+
+    def routes(self) -> Iterable[Route]:
+        """Return its routes."""
+        for path, method, handler in self.endpoints():
+            query = self.query_parameters.get((method, path))
+            known = None if query is None else dict.fromkeys(query, STRING)
+            yield Route(handler, method, path, to=getattr(handler, "audience", TOKENS), query=known)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the checks of the paths that take bodies."""

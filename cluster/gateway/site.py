@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable
 from http import HTTPStatus
-from types import MappingProxyType
 
 import attrs
 import msgspec
@@ -16,7 +14,7 @@ from twisted.web.server import Request
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.effects import Level
 from cluster.core.shared.private_text import redact
-from cluster.gateway.auth.audience import Audience, audience_of, for_programs
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.tokens import Caller, Header, bearer
@@ -33,13 +31,12 @@ from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.assist import AssistRoutes
 from cluster.gateway.routes.context import GatewayContext, RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.routes.files import FILE
-from cluster.gateway.routes.interfaces import WithSlashes
-from cluster.gateway.routes.interfaces_openapi import SCHEMES, compat_paths
-from cluster.gateway.routes.openapi import Description, document
+from cluster.gateway.routes.interfaces import mount_guards, mount_routes
+from cluster.gateway.routes.openapi import OpenApiRoute, document
+from cluster.gateway.routes.openapi_parts import PLAIN, STATUS_TEXTS, describe_body, describe_response
 from cluster.gateway.routes.responses import job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.routes.v1 import Api
 from cluster.gateway.server.plain_http import OWNER_NEEDS_HTTPS, is_from_this_host
@@ -47,6 +44,12 @@ from cluster.gateway.server.requests import body_of, caller_of, correlation_of, 
 from cluster.ids import Role
 from cluster.wire.hints import BARE_STATEMENTS, NEWER_JAVA, RELEASE_TOO_LOW
 from cluster.wire.jobs import JobResult, Program, Verdict
+
+_SOURCE = describe_body({"text/x-java-source": {"type": "string", "minLength": 1}})
+_OUTPUT = describe_response("What `run()` returned or `main` printed.", PLAIN)
+_OUTPUT |= describe_response("The program failed, or the request contains no source.", PLAIN, status=400)
+for _status in (401, 413, 429, 500, 502, 503, 504):
+    _OUTPUT |= describe_response(STATUS_TEXTS[_status], PLAIN, status=_status)
 
 
 class GatewaySite(NodeSite):
@@ -56,23 +59,6 @@ class GatewaySite(NodeSite):
         origins: the web pages that may call them; for `server.site.make_site`.
         extensions: the further applications that it serves.
     """
-
-    variables = (
-        *NodeSite.variables,
-        (re.compile("^/v1/jobs/[^/<]+"), "/v1/jobs/<job>"),
-        (re.compile("^/v1/files/[^/<]+"), FILE),
-    )
-    query_parameters = MappingProxyType(
-        {
-            ("POST", COMPILE_AND_RUN): (),
-            ("POST", "/v1/run"): (),
-            ("POST", "/v1/jobs"): (),
-            ("POST", "/v1/diagnostics"): (),
-            ("POST", "/v1/completions"): (),
-            ("GET", "/v1/jobs/<job>"): ("wait",),
-            ("POST", "/run_code"): ("wait",),
-        }
-    )
 
     def __init__(
         self, context: NodeContext, gateway: GatewayContext, extensions: Iterable[ExtensionFactory]
@@ -84,8 +70,6 @@ class GatewaySite(NodeSite):
         self._assist = AssistRoutes(self._gateway)
         self.extensions = [create(self._gateway) for create in extensions]
         for extension in self.extensions:
-            self.variables = (*self.variables, *extension.variables)
-            self.query_parameters = MappingProxyType({**self.query_parameters, **extension.query_parameters})
             gateway.jobs.services.extend(extension.services)
         gateway.jobs.on_response = self._gateway.record_response
         page_packages = (name for extension in self.extensions for name in extension.page_packages)
@@ -96,24 +80,21 @@ class GatewaySite(NodeSite):
             from cluster.gateway.mcp.endpoint import Mcp  # starts a thread and an event loop
 
             self._mcp = Mcp(self._gateway)
-            self._interfaces["mcp"] = WithSlashes(self._mcp)
+            self._interfaces["mcp"] = self._mcp
         gateway.callbacks.serve(gateway.jobs)
-        guarded_routes = (
-            one for interface in self._interfaces.values() for one in interface.guarded_routes()
-        )
         self._early_check = EarlyCheck(
             gateway.access,
             (
                 *OUR_OWN,
                 *self._assist.guarded_routes(),
-                *(route for extension in self.extensions for route in extension.guarded_routes()),
-                *guarded_routes,
+                *(each for extension in self.extensions for each in extension.guarded_routes()),
+                *(each for interface in self._interfaces.values() for each in mount_guards(interface)),
             ),
         )
         open_paths = (
-            path
+            each.path
             for name in OPEN_TO_PAGES & self._interfaces.keys()
-            for path, _method, _endpoint in self._interfaces[name].endpoints()
+            for each in mount_routes(name, self._interfaces[name])
         )
         self.origins = Origins(
             gateway.settings.cors_origins,
@@ -123,36 +104,29 @@ class GatewaySite(NodeSite):
         )
         super().__init__(context, gateway.peers)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            *super().endpoints(),
-            *self._api.endpoints(),
-            *((path, method, for_programs(each)) for path, method, each in self._assist.endpoints()),
-            *(endpoint for extension in self.extensions for endpoint in extension.endpoints()),
-            (COMPILE_AND_RUN, "POST", for_programs(self.compile_and_run)),
-            *(endpoint for interface in self._interfaces.values() for endpoint in interface.endpoints()),
-            *Description(self._describe, self._gateway.jobs.offloader).endpoints(),
-            *self._page.endpoints(),
-        )
+    def routes(self) -> Iterable[Route]:
+        yield from self._api.routes()
+        yield from self._assist.routes()
+        for extension in self.extensions:
+            yield from extension.routes()
+        yield from routes_of(OpenApiRoute(self._describe, self._gateway.jobs.offloader), self._page)
+        yield from super().routes()
+        for name, interface in self._interfaces.items():
+            yield from mount_routes(name, interface)
 
     def _describe(self) -> bytes:
         gateway = self._gateway
-        programs = {
-            (path, method)
-            for path, method, each in self.endpoints()
-            if audience_of(each) is Audience.PROGRAMS
-        }
         return document(
             gateway.limits_max,
             gateway.settings,
-            [extension.describe() for extension in self.extensions],
-            anonymous=() if gateway.access.needed else programs,
-            more=compat_paths(self._interfaces),
-            more_schemes=SCHEMES if self._interfaces else {},
+            self.routes(),
+            parts=[extension.describe() for extension in self.extensions],
+            needs_tokens=gateway.access.needed,
         )
 
+    @route("POST", COMPILE_AND_RUN, "compileAndRun", _OUTPUT, _SOURCE, to=PROGRAMS, query={})
     async def compile_and_run(self, request: Request) -> Reply:
-        """Compile and run bare source."""
+        """Run a program that is sent as bare source, and return its output as text."""
         caller = sender_of(request, self._gateway.access)
         program = read_source(
             body_of(request),

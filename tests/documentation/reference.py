@@ -18,18 +18,20 @@ import click
 from cluster.api.job_store import BackupStatus, JobStoreStatus, ReplicationStatus
 from cluster.cli import main as command_line
 from cluster.config import GatewaySettings
-from cluster.gateway.routes.openapi import TYPES, document
+from cluster.gateway.routes.openapi import document
 from cluster.limits import HIGHEST
 from cluster.teaching.exercise_server.routes.openapi import describe_api
 from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import access_readings, database_readings, https_readings, store_readings
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
+from frontend.http_types import list_types
 from tests.documentation.assignment_yml import assignment_page
 from tests.documentation.configuration import configuration_page
 from tests.documentation.environment import environment_page
 from tests.documentation.hints import hints_page
 from tests.documentation.markdown import GENERATED, format_table, read_attributes, to_cell
 from tests.documentation.python_client import python_page
+from tests.support.fake_gateway import Gateway
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAGES = DOCS / "reference"
@@ -67,8 +69,9 @@ clients, peers and workers have metrics of programs, and all nodes have metrics 
 
 def http_page() -> str:
     """Every path of `/openapi.json` with its parameters and answers, and every schema."""
+    routes = list(Gateway().resource.site.routes())
     exercises = describe_api(GatewaySettings())
-    described = json.loads(document(HIGHEST, GatewaySettings(), [exercises]))
+    described = json.loads(document(HIGHEST, GatewaySettings(), routes, parts=[exercises]))
     parts = [
         GENERATED,
         "# HTTP reference\n",
@@ -82,7 +85,7 @@ def http_page() -> str:
                 parts.extend(_operation(path, method, operations[method], shared))
     parts.append("## Schemas\n")
     schemas = described["components"]["schemas"]
-    parents = {kind.__name__: kind.__base__.__name__ for kind in (*TYPES, *exercises.types)}
+    parents = {kind.__name__: kind.__base__.__name__ for kind in (*list_types(routes), *exercises.types)}
     for name, schema in schemas.items():
         parent = parents.get(name, "")
         parts.extend(_schema(name, schema, parent if parent in schemas else "", schemas))

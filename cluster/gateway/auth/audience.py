@@ -1,57 +1,59 @@
-"""Access control for routes. A route needs a token, unless one of these functions wraps its endpoint.
+"""Access control for routes. A route needs a token, unless it declares another audience.
 
-`NodeSite.admit` enforces that before the endpoint runs. The other credentials differ in their form and in
-their refusals, so the endpoint verifies the one that it has declared.
+`NodeSite.admit` enforces that before the handler runs. The other credentials differ in their form and in
+their refusals, so the handler verifies the one that it has declared.
 """
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
-from enum import Enum, auto
+from collections.abc import Mapping
 from functools import partial, update_wrapper
-from typing import TypeVar
+from typing import Any
 
-T = TypeVar("T")
-
-_Handler = Callable[..., Awaitable[T]]
+import attrs
 
 
-class Audience(Enum):
-    """The callers of a route."""
+@attrs.frozen(eq=False)
+class Audience:
+    """The callers of a route, who send one of these credentials, as OpenAPI's security schemes by name."""
 
-    TOKENS = auto()
-    PROGRAMS = auto()
-    LINKS = auto()
-    OPERATORS = auto()
-    PUBLIC = auto()
+    schemes: Mapping[str, Mapping[str, str]]
 
 
-def audience_of(endpoint: _Handler[T]) -> Audience:
-    """Return the callers that an endpoint has declared."""
-    return getattr(endpoint, "audience", Audience.TOKENS)
+def describe_bearer(description: str) -> dict[str, str]:
+    """Return the scheme of a credential in the header `Authorization`."""
+    return {"type": "http", "scheme": "bearer", "description": description}
 
 
-def public(endpoint: _Handler[T]) -> _Handler[T]:
-    """Admit everybody. The endpoint names no job, tenant or person to a caller without a credential."""
-    return _declare(endpoint, Audience.PUBLIC)
+TOKENS = Audience({"bearer": describe_bearer("A token of `javacluster keys token`, or the owner's token.")})
+
+PROGRAMS = Audience(TOKENS.schemes)
+"""Whoever may run programs, also without a token. The handler calls `caller_of`."""
+
+OPERATORS = Audience({})
+"""The handler verifies the signature of a challenge, for which OpenAPI has no scheme."""
+
+OPERATORS_OR_TOKENS = Audience(TOKENS.schemes)
+"""The handler verifies the signature, or a token in its place."""
+
+PUBLIC = Audience({})
+"""Everybody. The handler names no job, tenant or person to a caller without a credential."""
+
+LINKS = Audience({})
+"""The holders of links. The handler verifies the link, or a token in its place."""
 
 
-def for_programs(endpoint: _Handler[T]) -> _Handler[T]:
-    """Admit whoever may run programs, also without a token. The endpoint calls `caller_of`."""
-    return _declare(endpoint, Audience.PROGRAMS)
+def public(endpoint: Any) -> Any:
+    """Admit everybody to one of `Extension.endpoints`."""
+    return _declare(endpoint, PUBLIC)
 
 
-def for_links(endpoint: _Handler[T]) -> _Handler[T]:
-    """Admit the holders of links. The endpoint verifies the link, or a token in its place."""
-    return _declare(endpoint, Audience.LINKS)
+def for_links(endpoint: Any) -> Any:
+    """Admit the holders of links to one of `Extension.endpoints`."""
+    return _declare(endpoint, LINKS)
 
 
-def for_operators(endpoint: _Handler[T]) -> _Handler[T]:
-    """Admit operators. The endpoint verifies the signature, or a token in its place."""
-    return _declare(endpoint, Audience.OPERATORS)
-
-
-def _declare(endpoint: _Handler[T], audience: Audience) -> _Handler[T]:
+def _declare(endpoint: Any, audience: Audience) -> Any:
     declared = update_wrapper(partial(endpoint), endpoint)
     vars(declared)["audience"] = audience
     return declared

@@ -12,7 +12,7 @@ from cluster.gateway.compat.judge0.routes import Judge0
 from cluster.gateway.compat.piston.routes import Piston
 from cluster.gateway.compat.sandboxfusion.routes import SandboxFusion
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.interfaces import Interface, WithSlashes
+from cluster.gateway.routes.interfaces import Interface
 
 INTERFACES: Mapping[str, Callable[[CompatContext], Interface]] = {
     "jobe": Jobe,
@@ -29,4 +29,4 @@ page."""
 def compat_interfaces(shared: RouteContext) -> dict[str, Interface]:
     """Create the enabled interfaces, by name."""
     context = CompatContext(**attrs.asdict(shared, recurse=False))
-    return {name: WithSlashes(INTERFACES[name](context)) for name in shared.settings.compat.interfaces}
+    return {name: INTERFACES[name](context) for name in shared.settings.compat.interfaces}

@@ -20,7 +20,7 @@ from twisted.web.server import Request
 from cluster.api.requests import encode_request
 from cluster.api.schemas import Problem, ProgramResult, RunRequest, Runtimes
 from cluster.errors import JobError, Unavailable
-from cluster.gateway.auth.audience import for_programs
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
@@ -32,9 +32,10 @@ from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FileRoutes
+from cluster.gateway.routes.interfaces import Interface
 from cluster.gateway.routes.responses import result_of
+from cluster.gateway.routes.route import route
 from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.gateway.server.requests import body_of, correlation_of
 from cluster.wire.jobs import Refusal, RefusalReason
@@ -49,7 +50,7 @@ _REFUSED = -32000
 """The JSON-RPC code of errors that belong to no method; the message reports more."""
 
 
-class Mcp:
+class Mcp(Interface):
     """The endpoint. `javacluster node` has loaded the SDK before the reactor runs."""
 
     _log = Logger()
@@ -68,9 +69,6 @@ class Mcp:
         else:
             self._bridge = Bridge(context.node.clock, self._application)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((PATH, "POST", for_programs(self.message)),)
-
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute(PATH, self._context.authorization, refused),)
 
@@ -86,6 +84,7 @@ class Mcp:
             timeout_s, self._context.node.clock, lambda _result, _timeout_s: None
         )
 
+    @route("POST", PATH, to=PROGRAMS)
     async def message(self, request: Request) -> Reply:
         """Respond to a message of the Model Context Protocol."""
         try:

@@ -9,10 +9,9 @@ from __future__ import annotations
 
 import hmac
 import re
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable
 from contextlib import AsyncExitStack
 from http import HTTPStatus
-from types import MappingProxyType
 from typing import TYPE_CHECKING, cast
 from urllib.parse import unquote
 
@@ -26,13 +25,12 @@ from twisted.web.iweb import IRequest
 from twisted.web.server import Request
 
 from cluster.api.job_store import JobStoreStatus
-from cluster.api.voters import VOTERS
 from cluster.core.effects import Level
 from cluster.core.health.faults import join_faults
 from cluster.core.health.model import NO_VOTE_CAUSES
 from cluster.core.shared.quota import Quota
 from cluster.errors import ClusterError, ProblemCode, Unavailable
-from cluster.gateway.auth.audience import Audience, audience_of, for_operators, for_programs, public
+from cluster.gateway.auth.audience import PROGRAMS, PUBLIC, TOKENS
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.context import NodeContext
@@ -40,9 +38,11 @@ from cluster.gateway.logs import FOLLOWERS_MAX, LINES_DEFAULT, LINES_MAX, LogStr
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
 from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, problem_of, problem_reply
 from cluster.gateway.routes import cluster_info, drain
-from cluster.gateway.routes.endpoint import Endpoint, begin, begin_stream, within_quota
+from cluster.gateway.routes.endpoint import begin, begin_stream, within_quota
+from cluster.gateway.routes.openapi_parts import FLAG, PLAIN, describe_response, up_to
 from cluster.gateway.routes.query_parameters import NODE_MAX, argument, integer, preferred
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource, path_of
+from cluster.gateway.routes.route import VARIABLE, Route, route, routes_of
 from cluster.gateway.routes.voters import VoterRoutes
 from cluster.gateway.server.body_stream import LARGE, Outgoing, chunks_of
 from cluster.gateway.server.connection import OTHER
@@ -59,19 +59,25 @@ METRICS = "text/plain; version=0.0.4; charset=utf-8"
 _LISTS = frozenset({"Vary", IGNORED_HEADER})
 """Headers that may have values already, to which those of a reply are added."""
 
+_CLUSTER = {
+    "response": describe_response("JSON, or a line for each node.", cluster_info.ClusterInfo, PLAIN),
+    "errors": (400,),
+    "query": {"format": {"type": "string", "enum": ["json", "text"]}},
+}
+_LOG = {
+    "response": describe_response("Lines, oldest first.", PLAIN),
+    "errors": (400, 404, 502, 503),
+    "query": {"lines": up_to(LINES_MAX), "node": up_to(NODE_MAX), "follow": FLAG},
+}
+
 
 class NodeSite:
     """The endpoints of every node: `/cluster-info`, `/v1/cluster`, the logs, `/livez`, `/readyz`, `/metrics`.
 
     Attributes:
         klein: the router that finds the endpoint for any path.
-        variables: patterns for the ids in paths, and what replaces them: responses are counted by route, not
-            by job.
-        query_parameters: by method and path, the parameters that an endpoint reads; others are reported.
     """
 
-    variables: tuple[tuple[re.Pattern[str], str], ...] = (drain.VARIABLE,)
-    query_parameters: Mapping[tuple[str, str], Collection[str]] = MappingProxyType({})
     _log = Logger()
 
     def __init__(self, context: NodeContext, peers: PeerClient | None = None) -> None:
@@ -86,25 +92,21 @@ class NodeSite:
         self.klein = Klein()
         self.klein.url_map.merge_slashes = False
         self._methods: dict[str, set[str]] = {}
-        for path, method, endpoint in self.endpoints():
-            self._add(path, {method, "HEAD"} if method == "GET" else {method}, endpoint)
+        for each in self.routes():
+            self._add(each)
+        self._templates = [path for path in self._methods if VARIABLE.search(path)]
+        patterns = (VARIABLE.sub("[^/]+", re.escape(path)) for path in self._templates)
+        self._any_template = re.compile("|".join(f"({pattern})" for pattern in patterns))
         self.klein.handle_errors(Exception)(self.failed)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            ("/cluster-info", "GET", public(self.cluster_info)),
-            ("/v1/cluster", "GET", public(self.cluster_info)),
-            ("/logs/summary", "GET", for_programs(self.summary_log)),
-            ("/logs/verbose", "GET", for_programs(self.verbose_log)),
-            ("/livez", "GET", public(self.livez)),
-            ("/readyz", "GET", public(self.readyz)),
-            ("/metrics", "GET", public(self.metrics)),
-            *self._drain.endpoints(),
-            (VOTERS, "PUT", for_operators(self._voters.respond)),
-        )
+    def routes(self) -> Iterable[Route]:
+        """Return all routes that the node serves."""
+        return routes_of(self, self._drain, self._voters)
 
+    @route("GET", "/v1/cluster", "getCluster", to=PUBLIC, **_CLUSTER)
+    @route("GET", "/cluster-info", "clusterInfo", to=PUBLIC, **_CLUSTER)
     async def cluster_info(self, request: Request) -> Reply:
-        """The cluster as this node sees it."""
+        """List all nodes, as the answering node sees them."""
         form = argument(request, b"format")
         if form is None:
             form = "json" if preferred(request, JSON, "text/plain") == JSON else "text"
@@ -115,22 +117,42 @@ class NodeSite:
             return Reply(HTTPStatus.OK, cluster_info.as_json(view, self.store_status()), JSON)
         raise HttpProblem(HTTPStatus.BAD_REQUEST, f"format={form}: must be json or text")
 
+    @route("GET", "/logs/summary", "summaryLog", to=PROGRAMS, **_LOG)
     async def summary_log(self, request: Request) -> Reply | None:
-        """Return the summary log: state changes, leaders, failures, jobs."""
+        """Return the end of a node's summary log. `follow=1` also streams new lines of the answering node.
+
+        It has state changes, leaders, failures and jobs.
+        """
         return await self._log_reply(request, Level.SUMMARY)
 
+    @route("GET", "/logs/verbose", "verboseLog", to=PROGRAMS, **_LOG)
     async def verbose_log(self, request: Request) -> Reply | None:
-        """Return the verbose log: the summary log's messages and all others."""
+        """Return the end of a node's verbose log. `follow=1` also streams new lines of the answering node.
+
+        It has the summary log's messages and all others.
+        """
         return await self._log_reply(request, Level.VERBOSE)
 
+    @route("GET", "/livez", "livez", describe_response("The process answers.", PLAIN), to=PUBLIC)
     async def livez(self, _request: Request) -> Reply:
+        """Show whether the process answers."""
         return Reply(HTTPStatus.OK, b"alive\n")
 
+    @route(
+        "GET",
+        "/readyz",
+        "readyz",
+        describe_response("The node is ready.", PLAIN),
+        to=PUBLIC,
+        errors=(400, 503),
+        query={"vote": FLAG, "store": FLAG},
+        summary="Show whether the node is ready for work. With `vote=1`, a peer must also be able to vote. "
+        "With `store=1`, a gateway's job store must also work.",
+    )
     async def readyz(self, request: Request) -> Reply:
         """Confirm that the node can do the work of its role; otherwise respond 503 with the reason.
 
-        With `vote=1`, a peer must also be able to vote: only then may a rollout stop the next one. With
-        `store=1`, a gateway's job store must also work: keepalived then prefers this gateway.
+        Only after `vote=1` may a rollout stop the next peer. After `store=1`, keepalived prefers a gateway.
         """
         needs_vote = integer(request, b"vote", 0, 1)
         needs_store = integer(request, b"store", 0, 1)
@@ -146,7 +168,9 @@ class NodeSite:
             raise Unavailable(f"the job store fails: {store.error}")
         return Reply(HTTPStatus.OK, b"ready\n")
 
+    @route("GET", "/metrics", "metrics", describe_response("The metrics.", PLAIN), to=PUBLIC)
     async def metrics(self, request: Request) -> Reply:
+        """Return metrics for Prometheus. Only a token shows tenants."""
         return Reply(HTTPStatus.OK, self._context.exposition(self.has_credential(request)), METRICS)
 
     def check_early(self, _path: bytes, _header: Header, _address: str = "") -> Reply | Caller | None:
@@ -232,11 +256,12 @@ class NodeSite:
             await LogStream(request, logs, kind).done
         return None
 
-    def _add(self, path: str, methods: set[str], endpoint: Endpoint) -> None:
+    def _add(self, declared: Route) -> None:
+        path, endpoint, known = declared.path, declared.handler, declared.query
+        methods = {"GET", "HEAD"} if declared.method == "GET" else {declared.method}
         observer = self._context.observer
         clock = self._context.clock
-        known = self.query_parameters.get((min(methods), path))
-        needs_token = audience_of(endpoint) is Audience.TOKENS
+        needs_token = declared.to is TOKENS
 
         async def handle(request: IRequest, **variables: str) -> bytes | None:
             stop_watching = self.watch(cast(Request, request))
@@ -264,29 +289,29 @@ class NodeSite:
         self._methods.setdefault(path, set()).update(methods)
         self.klein.route(path, methods=sorted(methods), endpoint=f"{min(methods)} {path}")(handle)
 
-    async def _send_in_chunks(self, request: Request, route: str, reply: Reply) -> bytes | None:
+    async def _send_in_chunks(self, request: Request, path: str, reply: Reply) -> bytes | None:
         """Send a large reply as fast as its client reads; refuse a client with too much unread already."""
         if request.method == b"HEAD":
-            return self._send(request, route, reply)
+            return self._send(request, path, reply)
         chunks = reply.chunks or chunks_of(reply.body)
         async with AsyncExitStack() as place:
             if reply.is_static:
                 await place.enter_async_context(self._downloads.hold(self.holder(request)))
             else:
                 place.enter_context(self._outgoing.counted(self.holder(request), chunks))
-            self._send(request, route, reply)
+            self._send(request, path, reply)
             await self._outgoing.write(request, chunks)
         return None
 
-    def _send(self, request: Request, route: str, reply: Reply) -> bytes:
+    def _send(self, request: Request, path: str, reply: Reply) -> bytes:
         begin(request, reply.status, reply.content_type)
         for name, value in reply.headers.items():
             (request.responseHeaders.addRawHeader if name in _LISTS else request.setHeader)(name, value)
         # A cache copies the length of a 304 into its stored response (RFC 9110, 8.6).
         if reply.status not in NO_BODY_CODES and reply.chunks is None:
             request.setHeader("Content-Length", str(len(reply.body)))
-        self._context.observer.responded(route, reply.status)
-        self.unavailable_log.record(route, reply)
+        self._context.observer.responded(path, reply.status)
+        self.unavailable_log.record(path, reply)
         return reply.body
 
     def _refuse(self, request: Request, path: str, reply: Reply) -> bytes:
@@ -294,10 +319,10 @@ class NodeSite:
 
     def _route_of(self, path: str) -> str:
         """Return a path without the ids and other text of the client, for metrics and logs."""
-        route = path
-        for pattern, known in self.variables:
-            route = pattern.sub(known, route)
-        return route if route in self._methods else OTHER
+        if path in self._methods:
+            return path
+        found = self._any_template.fullmatch(path)
+        return self._templates[found.lastindex - 1] if found and found.lastindex else OTHER
 
     def failed(self, request: IRequest, failure: Failure) -> bytes:
         """Turn every error of every endpoint into a response."""

@@ -19,9 +19,10 @@ from werkzeug.http import parse_accept_header, parse_etags
 from twisted.logger import Logger
 from twisted.web.server import Request
 
-from cluster.gateway.auth.audience import public
+from cluster.gateway.auth.audience import PUBLIC
 from cluster.gateway.problems import TEXT, HttpProblem, Reply
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import HTML, PLAIN, describe_response
+from cluster.gateway.routes.route import route
 
 POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; "
@@ -32,7 +33,7 @@ of the page.
 """
 
 _NO_FRAMES = POLICY.format(ancestors="'none'")
-_HTML = "text/html"
+
 _IMMUTABLE = "max-age=31536000, immutable"
 
 _POINTER = (
@@ -80,7 +81,12 @@ def prepare_page(html: bytes, ancestors: str) -> Reply:
         digest = base64.b64encode(hashlib.sha256(style).digest()).decode()
         policy = policy.replace("style-src 'self'", f"style-src 'self' 'sha256-{digest}'")
     headers = {"Referrer-Policy": "no-referrer", "Content-Security-Policy": policy}
-    return Reply(HTTPStatus.OK, html, f"{_HTML}; charset=utf-8", headers)
+    return Reply(HTTPStatus.OK, html, f"{HTML}; charset=utf-8", headers)
+
+
+WEB_PAGE = describe_response("A web page.", HTML)
+_FILE = describe_response("A style sheet, a script or licences.", "text/css", "text/javascript", PLAIN)
+_FILE |= describe_response("The file has the tag in `If-None-Match`.", status=304)
 
 
 class Page:
@@ -102,26 +108,23 @@ class Page:
             )
         self._playground_ancestors = " ".join(origins) or "'none'"
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            ("/", "GET", public(self.index)),
-            ("/dashboard", "GET", public(self.dashboard)),
-            ("/pages/<name>", "GET", public(self.asset)),
-        )
-
+    @route("GET", "/", "front", describe_response("The form depends on `Accept`.", PLAIN, HTML), to=PUBLIC)
     async def index(self, request: Request) -> Reply:
-        """Return the playground to clients that ask for HTML, and a line of text to all others."""
+        """Show the web page (`Accept: text/html`), or a line of text."""
         accept = parse_accept_header(request.getHeader("Accept"), MIMEAccept)
-        if accept.best_match(["text/plain", _HTML], "text/plain") != _HTML:
+        if accept.best_match(["text/plain", HTML], "text/plain") != HTML:
             return Reply(HTTPStatus.OK, _POINTER.encode(), TEXT, {"Vary": "Accept"})
         page = prepare_page(self._files["index.html"], self._playground_ancestors)
         return attrs.evolve(page, headers={**page.headers, "Vary": "Accept"})
 
+    @route("GET", "/dashboard", "dashboard", WEB_PAGE, to=PUBLIC)
     async def dashboard(self, _request: Request) -> Reply:
+        """Show the cluster's dashboard."""
         return prepare_page(self._files["dashboard.html"], "'none'")
 
+    @route("GET", "/pages/<name>", "pagePart", _FILE, to=PUBLIC, errors=(404,))
     async def asset(self, request: Request, name: str) -> Reply:
-        """Return a style sheet, a script or the licences. Every site may load them: they hold no data."""
+        """Return a file of the web page."""
         if PurePath(name).suffix not in _TYPES or name not in self._files:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "the web page has no such file")
         asset = _prepare_asset(name, self._files[name])
@@ -129,7 +132,7 @@ class Page:
         is_named_by_content = request.uri.endswith(f"?v={asset.tag}".encode())
         headers = {
             "Content-Security-Policy": _NO_FRAMES,
-            "Access-Control-Allow-Origin": "*",
+            "Access-Control-Allow-Origin": "*",  # every site may load these files: they hold no data
             "Cache-Control": _IMMUTABLE if is_named_by_content else "no-cache",
             "ETag": f'W/"{asset.tag}"',
             "Vary": "Accept-Encoding",

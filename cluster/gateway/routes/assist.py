@@ -29,6 +29,7 @@ from cluster.api.schemas import RunRequest
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import bearer
 from cluster.gateway.core_bridge import SubmitOptions
@@ -36,7 +37,9 @@ from cluster.gateway.hints.finder import add_remedies
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply, problem_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import RETRY_S, Endpoint, within_quota
+from cluster.gateway.routes.endpoint import RETRY_S, within_quota
+from cluster.gateway.routes.openapi_parts import ASSIST_HEADERS, describe_response
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.limits import Limits
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Source, Verdict
@@ -56,6 +59,10 @@ BYTES_PER_QUERY = 32 * 1024
 """A request counts towards the rate once more for each this many bytes, as larger projects cost more."""
 
 _AFTER_LINE_END = re.compile(r"(?<=\n)|(?<=\r)(?!\n)")
+
+FOUND_DIAGNOSTICS = describe_response("The diagnostics.", DiagnosticsResponse, headers=ASSIST_HEADERS)
+FOUND_COMPLETIONS = describe_response("The completions.", CompletionsResponse, headers=ASSIST_HEADERS)
+_QUERY = {"to": PROGRAMS, "errors": (429, 503), "query": {}}
 
 
 @attrs.frozen
@@ -79,34 +86,29 @@ class AssistRoutes:
     """
 
     def __init__(
-        self,
-        context: RouteContext,
-        admit: Callable[[Request, int], Awaitable[Asker]] | None = None,
-        paths: tuple[str, str] = (DIAGNOSTICS, COMPLETIONS),
+        self, context: RouteContext, admit: Callable[[Request, int], Awaitable[Asker]] | None = None
     ) -> None:
         self._context = context
         self._admit = admit or self._admit_tenant
-        self._paths = paths
         self._pending = Quota(PENDING_MAX)
         self._busy_until = 0.0
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return each endpoint with its path and method."""
-        if not self._context.settings.assist_rate:
-            return ()
-        return ((self._paths[0], "POST", self.diagnostics), (self._paths[1], "POST", self.completions))
+    def routes(self) -> Iterable[Route]:
+        """Return the routes, unless they are switched off."""
+        return routes_of(self) if self._context.settings.assist_rate else ()
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose token and rate are checked before the body is read."""
         return (
             GuardedRoute(
-                path, bearer, lambda problem: problem_reply(problem, plain=False), Access.spend_query
+                each.path, bearer, lambda problem: problem_reply(problem, plain=False), Access.spend_query
             )
-            for path, _method, _endpoint in self.endpoints()
+            for each in self.routes()
         )
 
+    @route("POST", DIAGNOSTICS, "getDiagnostics", FOUND_DIAGNOSTICS, DiagnosticsRequest, **_QUERY)
     async def diagnostics(self, request: Request) -> Reply:
-        """Return the errors and warnings that a run of the project would give."""
+        """Return the compiler's errors and warnings for a project, without running it."""
         asked, result = await self._query(request, DiagnosticsRequest)
         names = list(asked.files)
         found = tuple(
@@ -122,8 +124,9 @@ class AssistRoutes:
         )
         return self._reply(DiagnosticsResponse(found, result.truncated, hints or msgspec.UNSET))
 
+    @route("POST", COMPLETIONS, "getCompletions", FOUND_COMPLETIONS, CompletionsRequest, **_QUERY)
     async def completions(self, request: Request) -> Reply:
-        """Return the names that may stand at the cursor."""
+        """Return the names that may stand at a cursor in a project."""
         _asked, result = await self._query(request, CompletionsRequest)
         found = tuple(
             Completion(each.name, each.kind, each.detail, each.imported or None)

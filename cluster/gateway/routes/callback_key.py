@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from http import HTTPStatus
 
 import msgspec
@@ -12,7 +11,8 @@ from twisted.web.server import Request
 from cluster.gateway.callbacks.signatures import KEYS_MAX
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import describe_response
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import caller_of
 
 CALLBACK_KEY = "/v1/callback-key"
@@ -28,6 +28,9 @@ class CallbackKey(msgspec.Struct, frozen=True):
     key: str
 
 
+_KEY = describe_response("The key of the request's token.", CallbackKey)
+
+
 class CallbackKeyRoute:
     """The endpoint."""
 
@@ -37,11 +40,9 @@ class CallbackKeyRoute:
         self._signer.digests_of = self._access.digests_of
         self._enabled = bool(context.settings.compat.callback_allow)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((CALLBACK_KEY, "GET", self.get),)
-
+    @route("GET", CALLBACK_KEY, "getCallbackKey", _KEY, errors=(404, 429))
     async def get(self, request: Request) -> Reply:
-        """Return the key of the request's token."""
+        """Return the key that verifies the Standard Webhooks signatures of the tenant's callbacks."""
         caller = caller_of(request, self._access)
         self._access.read(caller)
         if not self._enabled:

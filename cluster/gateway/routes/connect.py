@@ -28,6 +28,7 @@ from cluster.core.dialogue_events import (
     Waiting,
 )
 from cluster.errors import Unavailable
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.dialogue import Dialogue, check_interactive
@@ -40,12 +41,16 @@ from cluster.gateway.parsing.connect_messages import (
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import HttpProblem, invalid, problem_document, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.responses import json_reply
+from cluster.gateway.routes.route import route
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
 from cluster.gateway.unavailable_log import UnavailableLog
 from cluster.wire.hints import SILENT_SOUND
 from cluster.wire.jobs import Program, Stream, Verdict
 from cluster.wire.windows import BUFFERED_EVENTS_MAX, EVENTS_PER_S_MAX
+
+OPENED = describe_response("The WebSocket is open: see docs/reference/http/interactive.md.", status=101)
 
 _TOO_MANY_EVENTS = (
     f"too many window events: send at most {EVENTS_PER_S_MAX} a second, "
@@ -71,8 +76,9 @@ class ConnectRoute:
         self._read = read
         self._unavailable_log = UnavailableLog(context.node.logs, context.node.clock)
 
+    @route("GET", api.CONNECT, "connect", OPENED, to=PROGRAMS, errors=(400, 426, 429))
     async def connect(self, request: Request) -> None:
-        """Run one program on a WebSocket."""
+        """Open a WebSocket to a program that gets its input while it runs."""
         async with self._sessions.open(request) as session:
             try:
                 await self._send_response(session, await self._run(request, session))

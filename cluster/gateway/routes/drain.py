@@ -6,7 +6,7 @@ The node itself checks the operator's signature and stores the mark. A gateway o
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
@@ -18,22 +18,19 @@ from cluster.api.operators import DRAIN, DrainState, build_drain_target, is_oper
 from cluster.core.health.model import ClusterHealth
 from cluster.core.shared.quota import Quota
 from cluster.errors import StorageError, Unavailable
-from cluster.gateway.auth.audience import for_operators
+from cluster.gateway.auth.audience import OPERATORS
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext
 from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
-from cluster.gateway.routes.endpoint import Endpoint, within_quota
+from cluster.gateway.routes.endpoint import within_quota
+from cluster.gateway.routes.openapi_parts import FLAG, describe_problem, describe_response
 from cluster.gateway.routes.query_parameters import integer
+from cluster.gateway.routes.route import route
 from cluster.ids import Role
 from cluster.wire.health import Cause
 
 if TYPE_CHECKING:  # only gateways load an HTTP client
     from cluster.gateway.routes.peer_client import PeerClient
-
-VARIABLE = (re.compile("^/v1/nodes/[^/<]+"), "/v1/nodes/<node>")
-"""The id in the path, and what replaces it in metrics and logs."""
-
-METHODS = ("GET", "PUT", "DELETE")
 
 FORWARDS_MAX = 16
 """Requests that a gateway forwards at once. It can't tell whether they are an operator's."""
@@ -48,6 +45,12 @@ _LAST = (
     "node {node} is the last one that can run programs, so clients would get 503: --force drains it anyway"
 )
 
+SIGNED = describe_problem(401, "Sign the challenge in `WWW-Authenticate`.")
+SIGNED |= describe_problem(403, "The request is not an operator's.")
+_STATE = describe_response("The node's state.", DrainState) | SIGNED
+_STATE |= describe_problem(409, "The node is a gateway, too old, or the last with slots.")
+_DRAIN = {"response": _STATE, "to": OPERATORS, "errors": (400, 404, 502, 503)}
+
 
 class DrainRoutes:
     """The endpoints of one node. With `peers`, as on a gateway, it forwards requests for other nodes."""
@@ -60,10 +63,22 @@ class DrainRoutes:
         self._peers = peers
         self._forwards = Quota(FORWARDS_MAX)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((DRAIN, method, for_operators(self.respond)) for method in METHODS)
+    @route("GET", DRAIN, "getDrain", **_DRAIN)
+    async def show(self, request: Request, node: str) -> Reply:
+        """Show whether a node is drained, and what it still does. Only for operators."""
+        return await self._respond(request, node, "GET")
 
-    async def respond(self, request: Request, node: str) -> Reply:
+    @route("PUT", DRAIN, "drainNode", query={"force": FLAG}, **_DRAIN)
+    async def drain(self, request: Request, node: str) -> Reply:
+        """Let a node finish its jobs, and take no more. Only for operators."""
+        return await self._respond(request, node, "PUT")
+
+    @route("DELETE", DRAIN, "undoDrain", **_DRAIN)
+    async def undo(self, request: Request, node: str) -> Reply:
+        """Let a node take jobs again. Only for operators."""
+        return await self._respond(request, node, "DELETE")
+
+    async def _respond(self, request: Request, node: str, method: str) -> Reply:
         """Set the mark (PUT) or remove it (DELETE), and return the node's state."""
         authorization = request.getHeader("Authorization")
         if not is_operator_scheme(authorization):
@@ -74,7 +89,6 @@ class DrainRoutes:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such node: GET /v1/cluster lists them")
         if known.role is Role.GATEWAY:
             raise HttpProblem(HTTPStatus.CONFLICT, _GATEWAY.format(node=known.id))
-        method = "GET" if request.method == b"HEAD" else request.method.decode()
         force = bool(integer(request, b"force", 0, 1))
         target = build_drain_target(known.id, force=force)
         if known.id != view.me:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from http import HTTPStatus
 from typing import TypeVar
@@ -24,14 +24,15 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import OWNER
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.auth.access import Access
-from cluster.gateway.auth.audience import for_programs
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
 from cluster.gateway.problems import BodyChunks, HttpProblem, Reply, invalid, line_reply, not_uploaded
-from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jars import JarValidator
+from cluster.gateway.routes.openapi_parts import BYTES, describe_body, describe_response
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
@@ -41,7 +42,6 @@ from cluster.wire.jobs import DataFile, Helper, Program, Upload
 
 FILES = "/v1/files"
 FILE = "/v1/files/<sha256>"
-BYTES = "application/octet-stream"
 
 PROGRAM_MAX = FRAME_MAX - 8 * MIB
 """Maximum size of a program with one test and the files of both: it is sent in one frame."""
@@ -54,6 +54,13 @@ _INLINED = (UploadTarget.UNIT_TESTS, UploadTarget.CHECKER, UploadTarget.INTERACT
 """Targets whose bytes the gateway inlines into the program."""
 
 T = TypeVar("T")
+
+_CONTENT = describe_body({BYTES: {"type": "string", "format": "binary"}})
+_STORED = describe_response("The file is there already.", FileInfo)
+_STORED |= describe_response("The file is stored.", FileInfo, status=201)
+_USAGE = describe_response("Your uploads.", UploadUsage)
+_DELETED = describe_response("The file is deleted.", FileInfo)
+_ALL_DELETED = describe_response("The files are deleted.", DeletedFiles)
 
 
 class FileRoutes:
@@ -69,18 +76,12 @@ class FileRoutes:
         self._limits_max = limits_max
         self._jars = JarValidator(self._read)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, method and handler of each endpoint."""
-        return (
-            (FILE, "PUT", for_programs(self.put)),
-            (FILE, "GET", for_programs(self.get)),
-            (FILE, "DELETE", for_programs(self.delete)),
-            (FILES, "GET", for_programs(self.usage)),
-            (FILES, "DELETE", self.delete_unused),
-        )
-
+    @route("PUT", FILE, "putFile", _STORED, _CONTENT, to=PROGRAMS, errors=(400, 409, 413, 415, 429, 503))
     async def put(self, request: Request, sha256: str) -> Reply:
-        """Store a file; 201 if it is new, 200 if it already exists, even if it needed a repair."""
+        """Upload a file, which programs can then name by its SHA-256.
+
+        A file that exists already gets 200, even if it needed a repair.
+        """
         caller = sender_of(request, self._access)
         name = sha256.lower()
         if not _HASH.fullmatch(name):
@@ -106,8 +107,9 @@ class FileRoutes:
             raise await self._explain_quota(caller.name or "", len(data))
         return line_reply(FileInfo(name, len(data)), HTTPStatus.CREATED if created else HTTPStatus.OK)
 
+    @route("GET", FILE, "getFile", describe_response("The file.", BYTES), to=PROGRAMS, errors=(404, 429, 503))
     async def get(self, request: Request, sha256: str) -> Reply:
-        """Return a file of the caller's."""
+        """Return an uploaded file; with `HEAD`, only whether it exists."""
         caller = caller_of(request, self._access)
         self._access.read(caller)
         name = sha256.lower()
@@ -130,13 +132,15 @@ class FileRoutes:
             return Reply(HTTPStatus.OK, b"", BYTES, headers, BodyChunks(iter(()), None, 0))
         return Reply(HTTPStatus.OK, data, BYTES)
 
+    @route("GET", FILES, "getUploadUsage", _USAGE, to=PROGRAMS, errors=(429, 503))
     async def usage(self, request: Request) -> Reply:
-        """Return the caller's use of its quota."""
+        """Show how much of your quota for uploads is used."""
         tenant = self._authorize(request)
         return line_reply(UploadUsage(*await self._look_up(lambda database: database.measure_files(tenant))))
 
+    @route("DELETE", FILE, "deleteFile", _DELETED, to=PROGRAMS, errors=(404, 409, 429, 503))
     async def delete(self, request: Request, sha256: str) -> Reply:
-        """Delete a file of the caller's, unless an unfinished job needs it."""
+        """Delete an uploaded file, unless an unfinished job needs it."""
         tenant = self._authorize(request)
         name = sha256.lower()
         found = await self._delete(tenant, [name]) if _HASH.fullmatch(name) else {}
@@ -147,8 +151,9 @@ class FileRoutes:
             raise HttpProblem(HTTPStatus.CONFLICT, text)
         return line_reply(FileInfo(name, size))
 
+    @route("DELETE", FILES, "deleteFiles", _ALL_DELETED, errors=(429, 503))
     async def delete_unused(self, request: Request) -> Reply:
-        """Delete all files of the caller's that no unfinished job needs."""
+        """Delete all your uploads that no unfinished job needs."""
         tenant = self._authorize(request)
         hashes = await self._look_up(
             lambda database: list(

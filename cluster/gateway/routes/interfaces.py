@@ -1,48 +1,59 @@
-"""Optional APIs that a gateway mounts beside `/v1`: the drop-in APIs and MCP."""
+"""Optional APIs that a gateway mounts beside `/v1`: the drop-in APIs and MCP.
+
+Their requests and responses are defined by the systems whose clients they serve, so `/openapi.json` has only
+their paths and tokens.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Protocol
+from collections import Counter
+from collections.abc import Iterable, Iterator
 
 import attrs
 
 from cluster.gateway.auth.early_check import GuardedRoute
+from cluster.gateway.problems import JSON
 from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import Route, routes_of
+
+_PAGES = {"mcp": "docs/use/assistants.md"}
+"""Pages about interfaces that replace no other system."""
+
+_ANY_BODY = {"content": {JSON: {"schema": {"type": "object"}}}}
 
 
-class Interface(Protocol):
+class Interface:
     """One drop-in interface."""
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return the path, the method and the handler of each endpoint."""
-        ...
+    def routes(self) -> Iterable[Route]:
+        """Return the routes, none of whose paths ends in a slash."""
+        return routes_of(self)
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths at which the interface takes bodies."""
-        ...
+        return ()
 
 
-class WithSlashes:
-    """An interface whose paths may have a slash at the end: the other systems respond with and without
-    one."""
-
-    def __init__(self, interface: Interface) -> None:
-        """Serve the paths of `interface`, none of which ends in a slash."""
-        self._interface = interface
-
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        """Return each endpoint twice: with its path, and with a slash after that."""
-        for path, method, endpoint in self._interface.endpoints():
-            for spelling in _spellings(path):
-                yield spelling, method, endpoint
-
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        """Return the paths at which the interface takes bodies, in both spellings."""
-        for route in self._interface.guarded_routes():
-            for spelling in _spellings(route.path):
-                yield attrs.evolve(route, path=spelling)
+def mount_routes(name: str, interface: Interface) -> Iterator[Route]:
+    """Yield each route described, and again with a slash at the end: the other systems take both paths."""
+    page = _PAGES.get(name, f"docs/use/drop-in/{name}.md")
+    used = Counter[Endpoint]()
+    for each in interface.routes():
+        used[each.handler] += 1
+        number = f"_{used[each.handler]}" if used[each.handler] > 1 else ""  # the handler at another path
+        yield attrs.evolve(
+            each,
+            name=f"{name}_{each.handler.__name__}{number}",
+            interface=name,
+            response={"default": {"description": f"As clients of {name} expect it: {page}."}},
+            body=_ANY_BODY if each.method in {"POST", "PUT"} else None,
+        )
+        yield attrs.evolve(each, path=f"{each.path}/")
 
 
-def _spellings(path: str) -> tuple[str, ...]:
-    return (path,) if path.endswith("/") else (path, f"{path}/")
+def mount_guards(interface: Interface) -> Iterator[GuardedRoute]:
+    """Yield the paths at which the interface takes bodies, in both spellings."""
+    for each in interface.guarded_routes():
+        yield each
+        if not each.path.endswith("/"):
+            yield attrs.evolve(each, path=f"{each.path}/")

@@ -37,12 +37,16 @@ from cluster.gateway.parsing.json_body import split_batch
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_document, problem_of
 from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response, up_to
 from cluster.gateway.routes.query_parameters import argument, integer
 from cluster.gateway.routes.responses import OURS, result_of
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import caller_of
 from cluster.gateway.store.listing import START, Cursor, JobFilter, JobSummary
 from cluster.gateway.store.records import JobRecord, NewJob
 from cluster.wire.jobs import Verdict
+
+JOBS = "/v1/jobs"
 
 PAGE = 100
 PAGE_MAX = 1000
@@ -50,8 +54,16 @@ PAGE_MAX = 1000
 CURSOR = "^[A-Za-z0-9_-]{22}$"
 """Where a page ends, as clients get and send it: `listing.Cursor` in base64."""
 
-_CHOICE = ("label", "status", "verdict", "created_after", "created_before")
+_CHOICE: dict[str, Description] = {
+    "label": {"type": "string", "minLength": 1, "maxLength": LABEL_CHARACTERS_MAX, "pattern": LABEL},
+    "status": {"type": "string", "enum": ["pending", "finished", "failed"]},
+    "verdict": {"type": "string", "enum": sorted(Verdict)},
+    **dict.fromkeys(("created_after", "created_before"), STRING | {"format": "date-time"}),
+}
 """The parameters that say which jobs."""
+_PAGING = {"limit": up_to(PAGE_MAX), "after": {"type": "string", "pattern": CURSOR}}
+_PAGE = describe_response("A page of jobs.", JobList)
+_DELETED = describe_response("The number of deleted jobs.", DeletedJobs)
 
 _MARK = struct.Struct(">dq")
 _ENDED = frozenset(verdict.value for verdict in Verdict)
@@ -111,17 +123,19 @@ class ManyJobRoutes:
 
     # --- lists ----------------------------------------------------------------------------------------
 
+    @route("GET", JOBS, "listJobs", _PAGE, errors=(400, 429, 503), query=_CHOICE | _PAGING)
     async def jobs(self, request: Request) -> Reply:
-        """A page of the caller's jobs, the newest first."""
-        wanted = self._wanted(request, "limit", "after")
+        """List your jobs, newest first; without tokens, all jobs."""
+        wanted = self._wanted(request, *_PAGING)
         after = argument(request, b"after")
         number = max(1, integer(request, b"limit", PAGE, PAGE_MAX))
         page = await self._many.page(wanted, START if after is None else _mark_of(after), number)
         document = JobList(tuple(map(_row, page.jobs)), None if page.next is None else _cursor(page.next))
         return line_reply(document)
 
+    @route("DELETE", JOBS, "deleteJobs", _DELETED, errors=(400, 429, 503), query=_CHOICE, required=("label",))
     async def delete(self, request: Request) -> Reply:
-        """Delete all jobs of the caller that have a label."""
+        """Delete all your jobs with a label, and cancel pending ones."""
         wanted = self._wanted(request)
         if wanted.label is None:
             raise HttpProblem(HTTPStatus.BAD_REQUEST, "label=: say which jobs are to be deleted")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from http import HTTPStatus
 
 from twisted.web.server import Request
@@ -11,11 +10,13 @@ from cluster.api import job_log
 from cluster.api.job_log import JobQuery
 from cluster.api.operators import is_operator_scheme
 from cluster.core.shared.quota import Quota
-from cluster.gateway.auth.audience import for_operators
+from cluster.gateway.auth.audience import OPERATORS_OR_TOKENS
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint, within_quota
+from cluster.gateway.routes.endpoint import within_quota
+from cluster.gateway.routes.openapi_parts import PLAIN, describe_response, up_to
 from cluster.gateway.routes.query_parameters import NODE_MAX, argument, integer
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import caller_of
 from cluster.ids import Role
 
@@ -30,11 +31,18 @@ class JobLogRoute:
         self._context = context
         self._searches = Quota(SEARCHES_MAX)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((job_log.PATH, "GET", for_operators(self.search)),)
-
+    @route(
+        "GET",
+        job_log.PATH,
+        "jobLog",
+        describe_response(f"The newest {job_log.MATCHES_MAX} lines, oldest first.", PLAIN),
+        to=OPERATORS_OR_TOKENS,
+        errors=(400, 404, 429, 502, 503),
+        query={"id": {"type": "string", "minLength": 1}, "node": up_to(NODE_MAX)},
+        required=("id",),
+    )
     async def search(self, request: Request) -> Reply:
-        """Return the lines with an id, from this gateway's log or from that of the gateway `node`."""
+        """Find the caller's lines in a gateway's job log by a job's id, a request id or a trace id."""
         context = self._context
         authorization = request.getHeader("Authorization")
         caller = None

@@ -16,11 +16,12 @@ from msgspec import UNSET
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.web.server import Request
 
+from cluster.api import schemas as api
 from cluster.api.schemas import JobDocument, Problem
 from cluster.api.times import round_time
 from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import result_bytes
-from cluster.gateway.auth.audience import for_programs
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
@@ -28,10 +29,12 @@ from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
 from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, line_reply, store_unavailable
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint, begin_stream, within_quota
-from cluster.gateway.routes.job_batches import Complete, ManyJobRoutes
+from cluster.gateway.routes.endpoint import begin_stream, within_quota
+from cluster.gateway.routes.job_batches import JOBS, Complete, ManyJobRoutes
+from cluster.gateway.routes.openapi_parts import STRING, describe_body, describe_response, list_of, up_to
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.body_stream import with_runs
 from cluster.gateway.server.requests import caller_of
 from cluster.limits import MIB
@@ -49,8 +52,61 @@ CALLBACK_BYTES_MAX = MIB
 LAST_ID_DIGITS = 9
 
 RUN = "/v1/run"
-_JOB = "/v1/jobs/<job>"
+_JOB = f"{JOBS}/<job>"
 _EVENTS = f"{_JOB}/events"
+
+_KEY_PATTERN = "^[!-~]([ -~]*[!-~])?$"
+"""Printable ASCII; spaces around the value of a header are no part of it."""
+REQUEST_HEADERS = {
+    "Idempotency-Key": STRING
+    | {"pattern": _KEY_PATTERN, "minLength": 1, "maxLength": api.KEY_CHARACTERS_MAX},
+    "Cache-Control": {"type": "string", "examples": ["no-cache", "no-store"]},
+}
+JOB_HEADERS = {
+    "X-Job-Id": "Id of the job.",
+    "X-Job-Verdict": "Verdict of the job, or `pending`.",
+    "X-Entry-Point": "The method that started, such as `Main.main`, percent-encoded.",
+    "X-Exited-Early": "`true` if a run exited with status 0 before that method returned.",
+    "Cached-Response": "`true` if the answer comes from the cache.",
+    "Server-Timing": "Milliseconds in the queue, compiling and running.",
+}
+
+_EVENT_TYPES = {
+    "queued": api.QueuedEvent,
+    "assigned": api.AssignedEvent,
+    "restarted": api.RestartedEvent,
+    "compiled": api.CompiledEvent,
+    "output": api.OutputEvent,
+    "tests": api.TestsEvent,
+    "verdict": JobDocument,
+}
+"""The type that the `data:` of each event holds."""
+EVENT_SCHEMA = {
+    "type": "object",
+    "required": ["event", "data"],
+    "properties": {
+        "id": STRING,
+        "event": {"type": "string", "enum": list(_EVENT_TYPES)},
+        "data": {"type": "string", "contentMediaType": JSON},
+    },
+    "x-events": _EVENT_TYPES,
+}
+"""One event, as the stream is a sequence of these; its name gives the type of its JSON data."""
+_EVENT_LIST = ", ".join(f"`{name}`: {kind.__name__}" for name, kind in _EVENT_TYPES.items())
+
+_BATCH = list_of(api.BatchedJob) | {"minItems": 1, "maxItems": api.BATCH_MAX}
+_ACCEPTED = describe_response(
+    "The job is accepted. For a list, each program has its own answer.",
+    {JSON: {"anyOf": [JobDocument, list_of(api.BatchAnswer)]}},
+    status=202,
+    headers={"Location": "URL of the job.", **JOB_HEADERS},
+)
+_STATE = describe_response("The job.", JobDocument, headers=JOB_HEADERS)
+_LAST_STATE = describe_response("The last state of the job.", JobDocument, headers=JOB_HEADERS)
+_STREAM = describe_response(
+    f"Server-sent events. Their data has these types: {_EVENT_LIST}.", {EVENTS: EVENT_SCHEMA}
+) | describe_response("No event follows after `Last-Event-ID`.", status=204)
+_RESUMPTION = {"Last-Event-ID": up_to(10**LAST_ID_DIGITS - 1)}
 
 
 class JobRoutes:
@@ -71,15 +127,8 @@ class JobRoutes:
         self._waits = Quota(max(2, context.settings.connections_max // 2))
         """Requests that wait for a job that exists already: nothing else bounds their number."""
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            ("/v1/jobs", "POST", for_programs(self.send_job)),
-            ("/v1/jobs", "GET", self._many.jobs),
-            ("/v1/jobs", "DELETE", self._many.delete),
-            (_JOB, "GET", for_programs(self.job)),
-            (_JOB, "DELETE", for_programs(self.cancel_job)),
-            (_EVENTS, "GET", for_programs(self.job_events)),
-        )
+    def routes(self) -> Iterable[Route]:
+        return routes_of(self, self._many)
 
     async def run(self, request: Request, sent: ParsedRequest) -> Reply:
         """Run a program whose client gave an `Idempotency-Key`, or respond with the job that has it."""
@@ -109,8 +158,19 @@ class JobRoutes:
                 await self._jobs.delete(job)
         return None
 
+    @route(
+        "POST",
+        JOBS,
+        "sendJob",
+        _ACCEPTED,
+        describe_body({JSON: {"anyOf": [api.JobAsked, _BATCH]}}),
+        to=PROGRAMS,
+        errors=(400, 409, 413, 415, 422, 429, 500, 503),
+        query={},
+        headers=REQUEST_HEADERS,
+    )
     async def send_job(self, request: Request) -> Reply:
-        """Accept a job, or a list of them, and respond at once."""
+        """Send a program, or a list of programs, and fetch the results later."""
         sent = await self._reader.read_job(request)
         if isinstance(sent, bytes):
             return await self._many.send(request, sent)
@@ -121,8 +181,9 @@ class JobRoutes:
             return json_reply(JobResponse("", error.refusal))
         return self._job_reply(job, HTTPStatus.ACCEPTED)
 
+    @route("GET", _JOB, "getJob", _STATE, to=PROGRAMS, errors=(400, 404), query={"wait": up_to(WAIT_MAX_S)})
     async def job(self, request: Request, job: str) -> Reply:
-        """A job as it is now, or as it is once it has ended or `wait` seconds have passed."""
+        """Show a job, with `wait` when it has ended or so many seconds have passed."""
         known = await self._find(request, job)
         wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
         if wait_s and known.response is None:
@@ -130,14 +191,16 @@ class JobRoutes:
                 await self._jobs.long_polls.wait(known.wait(), wait_s)
         return self._job_reply(known, HTTPStatus.OK)
 
+    @route("DELETE", _JOB, "cancelJob", _LAST_STATE, to=PROGRAMS, errors=(400, 404))
     async def cancel_job(self, request: Request, job: str) -> Reply:
-        """Cancel a job if it is pending, and forget it (W9)."""
+        """Delete a job, and cancel it if it is pending."""
         known = await self._find(request, job)
-        await self._jobs.delete(known)
+        await self._jobs.delete(known)  # W9
         return self._job_reply(known, HTTPStatus.OK)
 
+    @route("GET", _EVENTS, "getJobEvents", _STREAM, to=PROGRAMS, errors=(400, 404, 503), headers=_RESUMPTION)
     async def job_events(self, request: Request, job: str) -> Reply | None:
-        """Stream a job's history as server-sent events, from the beginning or after `Last-Event-ID`."""
+        """Receive a job's events, from the first or after `Last-Event-ID`, until its verdict."""
         known = await self._find(request, job)
         after = request.getHeader("Last-Event-ID") or "0"
         if not (after.isascii() and after.isdigit() and len(after) <= LAST_ID_DIGITS):

@@ -1,4 +1,4 @@
-"""The building blocks of the OpenAPI description."""
+"""The building blocks with which routes describe their requests and responses."""
 
 from __future__ import annotations
 
@@ -8,8 +8,18 @@ from typing import Any
 import attrs
 
 from cluster.api.assist import BUSY_HEADER
-from cluster.api.schemas import BATCH_MAX, Problem
+from cluster.api.schemas import Problem
 from cluster.gateway.problems import JSON, PROBLEM
+
+Description = Mapping[str, Any]
+"""A part of an OpenAPI document. A type in it stands for the reference to its schema."""
+
+PLAIN = "text/plain"
+HTML = "text/html"
+BYTES = "application/octet-stream"
+
+STRING = {"type": "string"}
+FLAG = {"type": "integer", "minimum": 0, "maximum": 1}
 
 TEMPLATE = "#/components/schemas/{name}"
 
@@ -59,9 +69,7 @@ def describe_operation(
     guarded: bool = False,
 ) -> dict[str, Any]:
     """Describe a method of a path; `guarded` if it takes a token."""
-    described = {
-        str(status): describe_response(STATUS_TEXTS[status], Problem, kind=PROBLEM) for status in problems
-    }
+    described = {str(status): describe_problem(status)[str(status)] for status in problems}
     operation: dict[str, Any] = {"operationId": name, "summary": summary, "responses": answers | described}
     if body is not None:
         operation["requestBody"] = body
@@ -73,42 +81,56 @@ def describe_operation(
 
 
 def describe_response(
-    text: str, kind_of_value: type, headers: dict[str, str] | None = None, kind: str = JSON
+    text: str, *forms: type | str | Description, status: int = 200, headers: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
-    """Describe a response with a JSON type."""
-    answer: dict[str, Any] = {"description": text, "content": {kind: {"schema": reference(kind_of_value)}}}
+    """Describe the response with one status; `|` joins several.
+
+    Each form is a type that is sent as JSON, a media type without a schema, or schemas by media type.
+    """
+    response: dict[str, Any] = {"description": text}
+    if forms:
+        response["content"] = _describe_content(forms)
     if headers:
-        answer["headers"] = {
-            name: {"description": meaning, "schema": {"type": "string"}} for name, meaning in headers.items()
+        response["headers"] = {
+            name: {"description": each, "schema": STRING} for name, each in headers.items()
         }
-    return answer
+    return {str(status): response}
 
 
-def describe_raw(text: str, *kinds: str) -> dict[str, Any]:
-    """Describe a response without a schema."""
-    return {"description": text, "content": {kind: {"schema": {"type": "string"}} for kind in kinds}}
+def describe_problem(status: int, text: str = "") -> dict[str, Any]:
+    """Describe an error; by default, with the usual meaning of its status."""
+    return describe_response(text or STATUS_TEXTS[status], {PROBLEM: Problem}, status=status)
 
 
-def describe_body(kind: type, batched: type | None = None) -> dict[str, Any]:
-    """Describe a body of one type, or a list of another one."""
-    schema: dict[str, Any] = reference(kind)
-    if batched is not None:
-        schema = {"anyOf": [schema, {**list_of(batched), "minItems": 1, "maxItems": BATCH_MAX}]}
-    return {"required": True, "content": {JSON: {"schema": schema}}}
+def describe_body(form: type | Description) -> dict[str, Any]:
+    """Describe a request's body, which has a form as in `describe_response`."""
+    return {"required": True, "content": _describe_content([form])}
+
+
+def _describe_content(forms: Iterable[type | str | Description]) -> dict[str, Any]:
+    schemas: dict[str, Any] = {}
+    for form in forms:
+        schemas |= (
+            {JSON: form} if isinstance(form, type) else {form: STRING} if isinstance(form, str) else form
+        )
+    return {media_type: {"schema": schema} for media_type, schema in schemas.items()}
 
 
 def list_of(kind: type) -> dict[str, Any]:
     """Return the schema of a list."""
-    return {"type": "array", "items": reference(kind)}
+    return {"type": "array", "items": kind}
 
 
-def reference(kind: type) -> dict[str, str]:
-    """Return the reference to the schema of a type."""
-    return {"$ref": TEMPLATE.format(name=kind.__name__)}
+def up_to(largest: int) -> dict[str, Any]:
+    """Return the schema of a parameter that `query_parameters.integer` reads."""
+    return {"type": "integer", "minimum": 0, "maximum": largest}
 
 
-def describe_parameter(
-    where: str, name: str, schema: dict[str, Any], required: bool = False
-) -> dict[str, Any]:
+def describe_raw(text: str, *kinds: str) -> Any:
+    """Describe a response of `describe_operation` without a schema."""
+    return describe_response(text, *kinds)["200"]
+
+
+def describe_parameter(where: str, name: str, schema: Description, required: bool = False) -> dict[str, Any]:
     """Describe a parameter in a path, a query or a header."""
     return {"in": where, "name": name, "required": required, "schema": schema}

@@ -13,7 +13,8 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.api.interactive import CONNECT
-from cluster.gateway.auth.audience import for_programs, public
+from cluster.api.schemas import ProgramResult, RunRequest, Runtimes, Stats
+from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
 from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.sse import EVENTS
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
@@ -21,14 +22,23 @@ from cluster.gateway.problems import JSON, Reply, line_reply
 from cluster.gateway.routes.callback_key import CallbackKeyRoute
 from cluster.gateway.routes.connect import ConnectRoute
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.job_log import JobLogRoute
-from cluster.gateway.routes.jobs import RUN, JobRoutes
+from cluster.gateway.routes.jobs import EVENT_SCHEMA, JOB_HEADERS, REQUEST_HEADERS, RUN, JobRoutes
+from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.query_parameters import preferred
 from cluster.gateway.routes.responses import json_reply
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.gateway.routes.socket_session import SocketSessions
+
+_RESULT = describe_response(
+    "The result, whatever the program's verdict; or its events.",
+    ProgramResult,
+    {EVENTS: EVENT_SCHEMA},
+    headers=JOB_HEADERS,
+)
+_RUN = {"to": PROGRAMS, "errors": (409, 429, 500, 502, 503, 504), "query": {}, "headers": REQUEST_HEADERS}
 
 
 class Api:
@@ -54,20 +64,14 @@ class Api:
         self._connect = ConnectRoute(context, SocketSessions(context, CONNECT, bearer), self._read_message)
         context.callbacks.describe.append(self._job_routes.describe)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (RUN, "POST", for_programs(self.run)),
-            (CONNECT, "GET", for_programs(self._connect.connect)),
-            *self._job_routes.endpoints(),
-            *self._job_log.endpoints(),
-            *self._files.endpoints(),
-            *self._callback_key.endpoints(),
-            ("/v1/runtimes", "GET", public(self.runtimes)),
-            ("/v1/stats", "GET", public(self.stats)),
-        )
+    def routes(self) -> Iterable[Route]:
+        yield from routes_of(self)
+        yield from self._job_routes.routes()
+        yield from routes_of(self._files, self._connect, self._callback_key, self._job_log)
 
+    @route("POST", RUN, "run", _RESULT, RunRequest, **_RUN)
     async def run(self, request: Request) -> Reply | None:
-        """Run a program and wait for its whole result, or stream its events as they come.
+        """Run a program and wait for its result, or receive its events (`Accept: text/event-stream`).
 
         With an `Idempotency-Key` the job is stored, and goes on when its client disconnects, as the key means
         that the client may come back. Without one a disconnect cancels the job.
@@ -82,13 +86,15 @@ class Api:
     async def _read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
         return await self._files.complete(request, await self._reader.read_message(request, caller, body))
 
+    @route("GET", "/v1/runtimes", "getRuntimes", Runtimes, to=PUBLIC)
     async def runtimes(self, _request: Request) -> Reply:
-        """The JDKs of the live nodes, the libraries, and the limits."""
+        """List JDKs, libraries and limits."""
         known = self._context
         runtimes = runtimes_of(known.node.view(), known.settings, known.limits, known.limits_max)
         preparations = known.jobs.requests.preparations.list_current()
         return line_reply(msgspec.structs.replace(runtimes, preparations=preparations))
 
+    @route("GET", "/v1/stats", "getStats", Stats, to=PUBLIC)
     async def stats(self, _request: Request) -> Reply:
-        """Throughput and latency of the last minutes."""
+        """Show throughput and latency of the last minutes."""
         return line_reply(self._context.stats.snapshot(self._context.node.clock.seconds()))

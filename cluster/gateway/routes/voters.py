@@ -14,22 +14,29 @@ import attrs
 from twisted.web.server import Request
 
 from cluster.api.operators import is_operator_scheme
-from cluster.api.voters import VoterProgress, build_voters_target, parse_ids
+from cluster.api.voters import VOTERS, VoterProgress, build_voters_target, parse_ids
 from cluster.core.consensus.voter_plan import VoterAction
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
+from cluster.gateway.auth.audience import OPERATORS
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext
 from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
-from cluster.gateway.routes.drain import FORWARDS_MAX
+from cluster.gateway.routes.drain import FORWARDS_MAX, SIGNED
 from cluster.gateway.routes.endpoint import within_quota
+from cluster.gateway.routes.openapi_parts import FLAG, describe_problem, describe_response
 from cluster.gateway.routes.query_parameters import argument, integer
+from cluster.gateway.routes.route import route
 from cluster.ids import NodeId
 
 if TYPE_CHECKING:  # only gateways load an HTTP client
     from cluster.gateway.routes.peer_client import PeerClient
 
 _NO_OPERATOR = "only an operator may do this, and no token: use `javacluster voters`"
+
+_STEP = describe_response("The step that the leader has taken.", VoterProgress) | SIGNED
+_STEP |= describe_problem(409, "The leader refuses the change.")
+_QUERY = {"ids": {"type": "string", "pattern": "^[0-9]+(,[0-9]+)*$"}, "prepare": FLAG}
 
 
 class VoterRoutes:
@@ -43,8 +50,9 @@ class VoterRoutes:
         self._peers = peers
         self._forwards = Quota(FORWARDS_MAX)
 
+    @route("PUT", VOTERS, "setVoters", _STEP, to=OPERATORS, errors=(400, 502, 503), query=_QUERY)
     async def respond(self, request: Request) -> Reply:
-        """Take the next step, and return it."""
+        """Take one step towards the voters `ids`, or store the present ones. Only for operators."""
         authorization = request.getHeader("Authorization")
         if not is_operator_scheme(authorization):
             raise HttpProblem(HTTPStatus.FORBIDDEN, _NO_OPERATOR)

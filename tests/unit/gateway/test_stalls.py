@@ -175,8 +175,9 @@ def client(monkeypatch):
 
 
 def test_every_route_has_a_case_or_does_constant_work(client):
-    endpoints = client.gateway.resource.site.endpoints()
-    routes = {f"{method} {path.rstrip('/') or '/'}" for path, method, _endpoint in endpoints}
+    routes = {
+        f"{each.method} {each.path.rstrip('/') or '/'}" for each in client.gateway.resource.site.routes()
+    }
     assert routes == {case.route for case in CASES} | SAME_HANDLER | CONSTANT
 
 

@@ -17,9 +17,9 @@ def disabled():
 
 
 def test_each_path_of_disabled_exercises_returns_404_with_the_setting(disabled):
-    for route, method, _endpoint in Gateway().exercises.endpoints():
-        path = re.sub("<[a-z]+>", "1", route)
-        response, body = disabled.fetch(method, path)
+    for route in Gateway().exercises.routes():
+        path = re.sub("<[a-z]+>", "1", route.path)
+        response, body = disabled.fetch(route.method, path)
         assert response.code == 404, route
         assert b"`gateway.exercises`" in body, route
         assert b"`gateway.exercises`" in disabled.resource.refuse_body(path.encode()).body, route

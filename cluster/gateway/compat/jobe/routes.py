@@ -16,7 +16,7 @@ from twisted.web.server import Request
 from cluster.api.schemas import FILES_MAX
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.access import Access
-from cluster.gateway.auth.audience import for_programs, public
+from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.jobe import translate as jobe
@@ -24,8 +24,9 @@ from cluster.gateway.compat.jobe.translate import JobeError
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.context import weigh_response
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.interfaces import Interface
 from cluster.gateway.routes.responses import cache_headers, entry_headers
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.text_files import json_of
@@ -93,7 +94,7 @@ def _size(key: tuple[str | None, str], data: bytes) -> int:
     return len(data) + len(key[1]) + FILE_OVERHEAD
 
 
-class Jobe:
+class Jobe(Interface):
     """The endpoints. A refusal is a JSON string, as CodeRunner expects."""
 
     def __init__(self, context: CompatContext) -> None:
@@ -107,18 +108,12 @@ class Jobe:
             GuardedRoute(f"{BASE}/files/", authorization, _refused, Access.spend_upload),
         )
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (f"{BASE}/languages", "GET", public(self.languages)),
-            (f"{BASE}/runs", "POST", for_programs(self.runs)),
-            (f"{BASE}/files/<file>", "PUT", for_programs(self.put_file)),
-            (f"{BASE}/files/<file>", "GET", for_programs(self.has_file)),
-        )
-
+    @route("GET", f"{BASE}/languages", to=PUBLIC)
     async def languages(self, _request: Request) -> Reply:
         """List the languages, each with its version."""
         return encode_reply(jobe.languages(self._context.default_version, self._context.releases()))
 
+    @route("POST", f"{BASE}/runs", to=PROGRAMS)
     async def runs(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
         settings = self._context.settings
@@ -153,6 +148,7 @@ class Jobe:
         except HttpProblem as problem:
             return _refused(problem)
 
+    @route("PUT", f"{BASE}/files/<file>", to=PROGRAMS)
     async def put_file(self, request: Request, file: str) -> Reply:
         """Keep a file under its id, for its tenant; it counts towards the tenant's rate of uploads."""
         access = self._context.access
@@ -175,6 +171,7 @@ class Jobe:
             return encode_reply(text, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         return Reply(HTTPStatus.NO_CONTENT)
 
+    @route("GET", f"{BASE}/files/<file>", to=PROGRAMS)
     async def has_file(self, request: Request, file: str) -> Reply:
         """Return whether a file is here (HEAD, and GET)."""
         try:

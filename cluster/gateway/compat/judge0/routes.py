@@ -17,7 +17,7 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import URL_MAX
 from cluster.errors import Unavailable
-from cluster.gateway.auth.audience import for_programs, public
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, Header, TokenRequired
 from cluster.gateway.compat.context import CompatContext
@@ -35,9 +35,10 @@ from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
 from cluster.gateway.problems import TEXT, HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.interfaces import Interface
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.responses import cache_headers, entry_headers
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.large_json import encode_large_json, encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.limits import MIB
@@ -86,7 +87,7 @@ class _NoteOfIgnored(msgspec.Struct, frozen=True):
     ignored: tuple[str, ...] = ()
 
 
-class Judge0:
+class Judge0(Interface):
     """The endpoints. A refusal is an object with an `error`, or one with the mistakes by attribute."""
 
     def __init__(self, context: CompatContext) -> None:
@@ -104,21 +105,12 @@ class Judge0:
             GuardedRoute(path, authorization, _refused) for path in ("/submissions", "/submissions/batch")
         )
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            ("/submissions", "POST", for_programs(self.create)),
-            ("/submissions", "GET", self.index),
-            ("/submissions/batch", "POST", for_programs(self.create_batch)),
-            ("/submissions/batch", "GET", for_programs(self.show_batch)),
-            ("/submissions/<token>", "GET", for_programs(self.show)),
-            ("/submissions/<token>", "DELETE", for_programs(self.destroy)),
-            ("/authenticate", "POST", for_programs(self.authenticate)),
-            ("/authorize", "POST", for_programs(self.authorize)),
-            *((path, method, public(each)) for path, method, each in self._about.endpoints()),
-        )
+    def routes(self) -> Iterable[Route]:
+        return routes_of(self, self._about)
 
     # --- submissions --------------------------------------------------------------------------------
 
+    @route("POST", "/submissions", to=PROGRAMS)
     async def create(self, request: Request) -> Reply:
         """Accept a submission; with `wait=true` return its result."""
         try:
@@ -144,6 +136,7 @@ class Judge0:
             error = judge0_results.NOT_TEXT.format(what="this submission")
             return encode_reply({"error": error, "token": token}, HTTPStatus.CREATED)
 
+    @route("POST", "/submissions/batch", to=PROGRAMS)
     async def create_batch(self, request: Request) -> Reply:
         """Accept up to twenty submissions, or none; the responses are in their order, errors included."""
         jobs: list[StoredJob] = []
@@ -173,6 +166,7 @@ class Judge0:
             responses, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs)
         )
 
+    @route("GET", "/submissions")
     async def index(self, request: Request) -> Reply:
         """Return the caller's own submissions, in pages."""
         given = parameters_of(request.args)
@@ -191,6 +185,7 @@ class Judge0:
         except ValueError as error:
             return encode_reply({"error": str(error)}, HTTPStatus.BAD_REQUEST)
 
+    @route("GET", "/submissions/<token>", to=PROGRAMS)
     async def show(self, request: Request, token: str) -> Reply:
         """Return the present state of a submission."""
         given = parameters_of(request.args)
@@ -205,6 +200,7 @@ class Judge0:
                 {"error": judge0_results.NOT_TEXT.format(what="this submission")}, HTTPStatus.BAD_REQUEST
             )
 
+    @route("GET", "/submissions/batch", to=PROGRAMS)
     async def show_batch(self, request: Request) -> Reply:
         """Return several submissions; null for each that is not known."""
         given = parameters_of(request.args)
@@ -219,6 +215,7 @@ class Judge0:
         except Refused as refused:
             return refused.reply
 
+    @route("DELETE", "/submissions/<token>", to=PROGRAMS)
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
         try:
@@ -236,6 +233,7 @@ class Judge0:
         await self._context.jobs.delete(job)
         return reply
 
+    @route("POST", "/authenticate", to=PROGRAMS)
     async def authenticate(self, request: Request) -> Reply:
         """Return whether a token is good, which some clients ask first, with the token in the address."""
 
@@ -249,6 +247,7 @@ class Judge0:
             return Reply(problem.status, b"", TEXT, problem.headers)
         return Reply(HTTPStatus.OK, b"", TEXT)
 
+    @route("POST", "/authorize", to=PROGRAMS)
     async def authorize(self, request: Request) -> Reply:
         """Return whether the sender may list and delete submissions: whoever has a token may, his own."""
         return await self.authenticate(request)

@@ -15,11 +15,13 @@ from twisted.web.server import Request
 
 from cluster.core.dialogue_events import DialogueEvent, Output, Restarted
 from cluster.errors import Unavailable
+from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.problems import HttpProblem
+from cluster.gateway.routes.route import route
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
 from cluster.wire.jobs import Stream
 
@@ -51,6 +53,7 @@ class PistonSocket:
         self._context = context
         self._sessions = SocketSessions(context, path, context.authorization)
 
+    @route("GET", "/connect", to=PROGRAMS)
     async def connect(self, request: Request) -> None:
         """Run a program on a WebSocket, with input while it runs."""
         async with self._sessions.open(request) as session:

@@ -6,9 +6,11 @@ from collections.abc import Iterable
 from functools import partial
 from http import HTTPStatus
 
+import attrs
+
 from twisted.web.server import Request
 
-from cluster.gateway.auth.audience import for_programs, public
+from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.piston import translate as piston
@@ -16,8 +18,9 @@ from cluster.gateway.compat.piston.connect import PistonSocket
 from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.context import weigh_response
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.interfaces import Interface
 from cluster.gateway.routes.responses import cache_headers, entry_headers, job_headers, status_of
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of
 from cluster.wire.jobs import Refusal, RefusalReason
@@ -27,7 +30,7 @@ BASES = (BASE, f"{BASE}/piston")
 """The beginnings of the paths: a server of one's own has the first, the public one has the second."""
 
 
-class Piston:
+class Piston(Interface):
     """The endpoints. A refusal is an object with a `message`."""
 
     def __init__(self, context: CompatContext) -> None:
@@ -38,19 +41,11 @@ class Piston:
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute(f"{base}/execute", self._context.authorization, _refused) for base in BASES)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (f"{base}/{name}", method, endpoint)
-            for base in BASES
-            for name, method, endpoint in (
-                ("runtimes", "GET", public(self.runtimes)),
-                ("packages", "GET", public(self.packages)),
-                ("packages", "POST", public(self.install)),
-                ("execute", "POST", for_programs(self.execute)),
-                ("connect", "GET", for_programs(self._socket.connect)),
-            )
-        )
+    def routes(self) -> Iterable[Route]:
+        own = tuple(routes_of(self, self._socket))
+        return (attrs.evolve(each, path=base + each.path) for base in BASES for each in own)
 
+    @route("GET", "/runtimes", to=PUBLIC)
     async def runtimes(self, _request: Request) -> Reply:
         """List the runtimes: one for each JDK in the cluster."""
         return encode_reply(
@@ -60,6 +55,7 @@ class Piston:
             ]
         )
 
+    @route("GET", "/packages", to=PUBLIC)
     async def packages(self, _request: Request) -> Reply:
         """List the JDKs as packages, all installed."""
         return encode_reply(
@@ -69,6 +65,7 @@ class Piston:
             ]
         )
 
+    @route("POST", "/packages", to=PUBLIC)
     async def install(self, request: Request) -> Reply:
         """Respond as if a JDK was installed just now, if one that fits is there; none is ever installed."""
         try:
@@ -79,6 +76,7 @@ class Piston:
             return encode_reply({"message": "Requested package does not exist"}, HTTPStatus.NOT_FOUND)
         return encode_reply({"language": piston.LANGUAGE, "version": version})
 
+    @route("POST", "/execute", to=PROGRAMS)
     async def execute(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
         context = self._context

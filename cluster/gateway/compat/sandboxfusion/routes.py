@@ -14,7 +14,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
-from cluster.gateway.auth.audience import for_programs, public
+from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Header
 from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
@@ -28,9 +28,11 @@ from cluster.gateway.jobs.dispatcher import QUEUE_S, RUN_MAX_S, SPARE_S, longest
 from cluster.gateway.parsing.ignored_input import ignored_headers
 from cluster.gateway.problems import HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.context import weigh_response
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.interfaces import Interface
+from cluster.gateway.routes.openapi_parts import up_to
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import cache_headers, entry_headers
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.server.requests import body_of, sender_of
@@ -51,7 +53,7 @@ _FAULTS = frozenset({Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Ends of a program that another try may change; one that lost several workers may be their end, too."""
 
 
-class SandboxFusion:
+class SandboxFusion(Interface):
     """The endpoints. What is wrong with a request is in `detail`."""
 
     def __init__(self, context: CompatContext) -> None:
@@ -66,13 +68,12 @@ class SandboxFusion:
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (GuardedRoute("/run_code", self._authorization, _refused),)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (("/run_code", "POST", for_programs(self.run_code)), ("/v1/ping", "GET", public(self.ping)))
-
+    @route("GET", "/v1/ping", to=PUBLIC)
     async def ping(self, _request: Request) -> Reply:
         """Confirm that the service responds."""
         return encode_reply("pong")
 
+    @route("POST", "/run_code", to=PROGRAMS, query={"wait": up_to(WAIT_MAX_S)})
     async def run_code(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result, if it has one within `wait` seconds."""
         context = self._context

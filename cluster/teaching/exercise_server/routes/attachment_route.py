@@ -12,7 +12,7 @@ from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.routes.files import BYTES
+from cluster.gateway.routes.openapi_parts import BYTES
 from cluster.teaching.exercise_server.service import rules
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.students import DOWNLOADS, Students

@@ -54,7 +54,7 @@ def extend_paths(paths: dict[str, Any]) -> dict[str, Any]:
     publish = describe_guarded(
         "publishFolder", "Check and publish a folder.", api.PublishedFolder, api.FolderPublication, (409,)
     )
-    publish["responses"]["201"] = describe_response("The exercise is new.", api.PublishedFolder)
+    publish["responses"]["201"] = describe_response("The exercise is new.", api.PublishedFolder)["200"]
     pack = describe_guarded("packFolder", "Pack a folder.", api.Folder, api.ArchiveAsked, ())
     pack["responses"]["200"] = describe_raw("A zip file.", ZIP)
     files = describe_guarded(

@@ -64,7 +64,7 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
     publish = describe_guarded(
         "publish", "Publish an exercise, or a new version.", api.Exercise, api.Publication, (409,)
     )
-    publish["responses"]["201"] = describe_response("The exercise is new.", api.Exercise)
+    publish["responses"]["201"] = describe_response("The exercise is new.", api.Exercise)["200"]
     submit = describe_guarded(
         "submit",
         "Submit files; with `wait`, respond once they are graded.",
@@ -72,7 +72,9 @@ def describe_paths(*, has_assist: bool) -> dict[str, Any]:
         api.SubmittedFiles,
         (403, 409, 411),
     )
-    submit["responses"]["202"] = describe_response("The submission is stored, and is pending.", api.Attempt)
+    submit["responses"]["202"] = describe_response("The submission is stored, and is pending.", api.Attempt)[
+        "200"
+    ]
     attempt = describe_guarded(
         "getOwnAttempt",
         "Show one of your attempts; with `wait`, once it is graded.",
@@ -213,7 +215,7 @@ def describe_guarded(
     return describe_operation(
         name,
         summary,
-        {"200": describe_response("Success.", response, headers)},
+        {"200": describe_response("Success.", response, headers=headers)["200"]},
         sorted({*_READ, *problems, *(_WRITE if body else ())}),
         describe_body(body) if body else None,
         guarded=True,

@@ -32,6 +32,7 @@ from cluster.teaching.exercise_server.service.rules import explain_unavailable
 from cluster.teaching.exercise_server.service.runner import Runner
 from cluster.teaching.exercise_server.service.students import PROGRAMS, QUERIES, Students
 
+_OWN_PATHS = {"getDiagnostics": api.DIAGNOSTICS, "getCompletions": api.COMPLETIONS}
 _OWN_SCHEMAS: dict[type, type[api.StudentSources]] = {
     DiagnosticsRequest: api.StudentSources,
     CompletionsRequest: api.StudentCursor,
@@ -68,17 +69,17 @@ class TrialRoutes:
         self._catalog = catalog
         self._runner = runner
         self._connect = ConnectRoute(context, _StudentSessions(context, students), self._read)
-        self._assist = AssistRoutes(context, self._admit_query, (api.DIAGNOSTICS, api.COMPLETIONS))
+        self._assist = AssistRoutes(context, self._admit_query)
 
     def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
         return (
             (api.RUN, "POST", for_links(self.run)),
             (api.CONNECT, "GET", for_links(self._connect.connect)),
-            *((path, method, for_links(each)) for path, method, each in self._assist.endpoints()),
+            *((_OWN_PATHS[each.name], "POST", for_links(each.handler)) for each in self._assist.routes()),
         )
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        queries = (self._students.guard(path, QUERIES) for path, _method, _each in self._assist.endpoints())
+        queries = (self._students.guard(_OWN_PATHS[each.name], QUERIES) for each in self._assist.routes())
         return (self._students.guard(api.RUN, PROGRAMS), *queries)
 
     async def run(self, request: Request) -> Reply:

@@ -183,11 +183,11 @@ def test_no_body_is_read_without_a_students_credential(
 def test_every_endpoint_that_takes_a_body_is_looked_at(gateway: Gateway) -> None:
     """Compare with the route table, so that no `POST` or `PUT` can be forgotten."""
     takers = {
-        re.sub("<exercise>|<course>", "e", path)
+        re.sub("<exercise>|<course>", "e", route.path)
         .replace("<file>", "randomid0129798")
         .replace("<sha256>", "0" * 64)
-        for path, method, _endpoint in gateway.resource.site.endpoints()
-        if method in {"POST", "PUT"}
+        for route in gateway.resource.site.routes()
+        if route.method in {"POST", "PUT"}
     }
     short = SHORT | {f"{path}/" for path in SHORT} | {"/v1/nodes/<node>/drain", "/v1/voters"}
     forms = {"/lti/login", "/lti/launch"}

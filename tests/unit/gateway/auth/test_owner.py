@@ -12,6 +12,7 @@ from cluster.config.tokens import OWNER, Token, digest_of
 from cluster.core.effects import Level
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
+from cluster.gateway.routes.route import route, routes_of
 from cluster.gateway.site import gateway_resource
 from tests.support.fake_gateway import AS_OWNER, JOB, OWNER_TOKEN, Gateway, client_of
 from tests.support.tenant_routes import CREDENTIALS, JUDGE0, PROJECT, build_gateway, call
@@ -29,11 +30,12 @@ def submit(gateway, headers, source="class A {}", **fields):
 
 def test_a_route_that_declares_nothing_needs_the_token_and_says_where_it_is():
     class Forgetful(Extension):
-        def endpoints(self):
-            async def show(_request):
-                return Reply(200, b"secret")
+        @route("GET", "/new")
+        async def show(self, _request):
+            return Reply(200, b"secret")
 
-            return [("/new", "GET", show)]
+        def routes(self):
+            return routes_of(self)
 
     gateway = Gateway()
     gateway.client = client_of(

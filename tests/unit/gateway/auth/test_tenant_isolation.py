@@ -10,7 +10,7 @@ from collections import defaultdict
 
 import pytest
 
-from cluster.gateway.auth.audience import Audience, audience_of
+from cluster.gateway.auth import audience
 from tests.support.fake_gateway import JOB
 from tests.support.tenant_routes import (
     ASSISTANT,
@@ -54,7 +54,7 @@ def call_route(gateway, token, route):
 
 
 def test_every_route_is_in_the_table(gateway):
-    routes = {(method, path.rstrip("/") or "/") for path, method, _ in gateway.resource.site.endpoints()}
+    routes = {(each.method, each.path.rstrip("/") or "/") for each in gateway.resource.site.routes()}
     routes.remove(("GET", "/v1/student/connect"))  # a WebSocket: see `exercises/test_trials.py`
     for method in ("GET", "PUT", "DELETE"):
         routes.remove((method, "/v1/nodes/<node>/drain"))  # refuses all tenants: see `routes/test_drain.py`
@@ -64,13 +64,13 @@ def test_every_route_is_in_the_table(gateway):
 
 def test_only_the_known_routes_are_declared_as_public_or_for_links(gateway):
     declared = defaultdict(set)
-    for path, method, endpoint in gateway.resource.site.endpoints():
-        declared[audience_of(endpoint)].add((method, path.rstrip("/") or "/"))
-    assert declared[Audience.PUBLIC] == PUBLIC | {
+    for each in gateway.resource.site.routes():
+        declared[each.to].add((each.method, each.path.rstrip("/") or "/"))
+    assert declared[audience.PUBLIC] == PUBLIC | {
         route for route, row in ROUTES.items() if row.refused == 200
     }
     others = {("GET", "/v1/student/connect"), ("GET", "/v1/student/course")}
-    assert declared[Audience.LINKS] == LINK_ROUTES.keys() | STUDENT_ROUTES.keys() | others
+    assert declared[audience.LINKS] == LINK_ROUTES.keys() | STUDENT_ROUTES.keys() | others
 
 
 WITHOUT_TOKENS_FILE = pytest.mark.parametrize("allow_anonymous", [False, True], ids=["local", "anonymous"])

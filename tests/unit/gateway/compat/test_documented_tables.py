@@ -105,9 +105,9 @@ def test_every_call_is_in_its_table(gateway: Gateway, name: str, base: str) -> N
     settings = GatewaySettings(compat=CompatSettings(interfaces=(name,)))
     alone = Gateway(settings)
     routes = {
-        (method, re.sub(r"<\w+>", "<>", path).rstrip("/").replace(*PUBLIC))
-        for path, method, _endpoint in alone.resource.site.endpoints()
-        if path not in OUR_OWN
+        (each.method, re.sub(r"<\w+>", "<>", each.path).rstrip("/").replace(*PUBLIC))
+        for each in alone.resource.site.routes()
+        if each.path not in OUR_OWN
     }
     assert {(method, path) for method, path, served in described if served} == routes
     for method, path, served in described:
@@ -119,7 +119,7 @@ def test_every_call_is_in_its_table(gateway: Gateway, name: str, base: str) -> N
 PUBLIC = (f"{PISTON}/piston/", f"{PISTON}/")
 """The beginning of the paths of Piston's public server, which are those of its own with a word more."""
 
-OUR_OWN = {path for path, _method, _endpoint in Gateway().resource.site.endpoints()}
+OUR_OWN = {each.path for each in Gateway().resource.site.routes()}
 
 
 def test_each_interface_has_its_page() -> None:

@@ -12,6 +12,7 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.routes import INTERFACES
+from cluster.gateway.routes.interfaces import mount_routes
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Options
 from tests.support.fake_gateway import Gateway, a_view
@@ -80,9 +81,8 @@ def test_a_gateway_that_lost_its_tokens_lets_nobody_in() -> None:
 @pytest.mark.parametrize("name", INTERFACES)
 def test_a_slash_at_the_end_of_a_path_changes_nothing(name: str) -> None:
     gateway = a_gateway()
-    paths = {
-        (path, method) for path, method, _endpoint in gateway.resource.site._interfaces[name].endpoints()
-    }
+    routes = mount_routes(name, gateway.resource.site._interfaces[name])
+    paths = {(each.path, each.method) for each in routes}
     plain = {(path, method) for path, method in paths if not path.endswith("/")}
     assert plain
     assert paths - plain == {(f"{path}/", method) for path, method in plain}

@@ -52,7 +52,7 @@ def operations(told: dict[str, Any]) -> dict[tuple[str, str], dict[str, Any]]:
 def test_every_route_is_described_and_nothing_else(interfaces: tuple[Name, ...]) -> None:
     gateway = a_gateway(*interfaces)
     routes = [
-        (method, re.sub(r"<(\w+)>", r"{\1}", path)) for path, method, _ in gateway.resource.site.endpoints()
+        (each.method, re.sub(r"<(\w+)>", r"{\1}", each.path)) for each in gateway.resource.site.routes()
     ]
     assert len(set(routes)) == len(routes)
     with_slash = {(method, f"{path}/") for method, path in routes}
