@@ -214,7 +214,8 @@ class VerifiedLaunch:
     def _admit_instructor(self, engine: Engine, exercise: ExerciseRecord) -> Rendering:
         """Open the teacher's page for the launch's course, at this exercise."""
         course = self._register_course(engine, exercise)
-        credential = TeacherCredential("", course.id, int(self.local) + SESSION_S)
+        name = _clean(self.launch.name) or _clean(self.launch.sub)
+        credential = TeacherCredential("", course.id, int(self.local) + SESSION_S, name=name)
         return _redirect(f"{self.url}{TEACHER_PAGE}?exercise={exercise.id}#{self._sign(credential)}")
 
     def _admit(self, engine: Engine, exercise: ExerciseRecord) -> Rendering:

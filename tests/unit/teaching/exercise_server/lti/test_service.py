@@ -214,6 +214,16 @@ def test_an_instructor_gets_the_teachers_page_for_one_course_and_for_a_limited_t
     assert world.call("GET", f"{world.path}/gradebook", credential)[0] == 401
 
 
+@pytest.mark.parametrize(
+    ("name", "author"), [("Zoë\n", "Zoë"), (None, "t"), ("😀" * 300, "😀" * 200)], ids=["name", "id", "long"]
+)
+def test_an_instructors_change_of_a_grade_has_the_platforms_name_for_them(world, name, author):
+    world.admit()
+    credential = world.launch("t", {"name": name}, role=INSTRUCTOR)[1].partition("#")[2]
+    details = world.call("PATCH", f"{world.path}/students/3", credential, {"points": 1})[1]
+    assert details["history"][-1]["description"] == f"{author} set the points"
+
+
 def test_an_activity_says_whether_its_exercise_was_deleted_or_never_selected(world):
     assert "must select one" in world.launch(changes={f"{CLAIM}custom": None})[2]
     assert world.call("DELETE", world.path, "ann")[0] == 200
