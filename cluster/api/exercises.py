@@ -66,7 +66,7 @@ class Rules(msgspec.Struct, frozen=True):
         late_until: submissions are still accepted from the deadline until this time.
         late_penalty: the percentage of its points that an attempt after the deadline loses.
         release: from this time on, students and platforms get sealed results and marks; null for not yet.
-            Like `reveal`, it waits for the late period, and for a deadline of the student or the course.
+            It waits for the deadline and the late period unless `closed` is set, and for an extension.
     """
 
     practice: bool = False
@@ -86,7 +86,13 @@ class Rules(msgspec.Struct, frozen=True):
         return self.deadline and max(self.deadline, self.late_until or self.deadline)
 
 
-class RulesAsked(Asked, frozen=True):
+class _KeywordRules(Asked, frozen=True, kw_only=True):
+    """Keyword-only rules, which follow the positional fields of each subclass."""
+
+    release: Time | UnsetType | None = UNSET
+
+
+class RulesAsked(_KeywordRules, frozen=True):
     """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone."""
 
     practice: bool | UnsetType = UNSET
@@ -98,7 +104,6 @@ class RulesAsked(Asked, frozen=True):
     reveal: Time | UnsetType | None = UNSET
     late_until: Time | UnsetType | None = UNSET
     late_penalty: Percentage | UnsetType = UNSET
-    release: Time | UnsetType | None = UNSET
 
 
 class RulesChange(RulesAsked, frozen=True):

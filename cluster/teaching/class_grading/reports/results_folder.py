@@ -133,7 +133,6 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
     keys = list(dict.fromkeys(test.key or test.name for grade in grades for test in grade.tests))
     parts = list(dict.fromkeys(part.name for grade in grades for part in grade.parts))
     manual = next((grade.manual for grade in grades if grade.manual), {})
-    unmarked = f"unmarked: {' and '.join(manual)}" if manual else ""
     has_courses = any(grade.submission.student.course for grade in grades)
     header = ["Student", "Login", "Number", "Points", "Out of", "Passed", "Tests", "Remarks"]
     if has_courses:
@@ -156,7 +155,7 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
             grade.points_max + sum(manual.values()),
             grade.passed,
             len(grade.tests),
-            "; ".join(filter(None, (unmarked, grade.remarks))),
+            grade.remarks,
             *([student.course] if has_courses else []),
             *(points.get(key) for key in keys),
             *(next((part.points for part in grade.parts if part.name == name), None) for name in parts),

@@ -129,13 +129,12 @@ class Cohort:
     selection: Selection
     version: VersionRecord
     rules: Rules
-    exercise_rules: Rules
 
     @classmethod
     def resolve(cls, exercise: ExerciseRecord, offering: Offering | None) -> Cohort:
         selection = Selection(exercise.id, offering.course.key if offering else NO_COURSE)
         version = resolve_version(exercise, offering)
-        return cls(offering, selection, version, resolve_class_rules(exercise, offering), exercise.rules)
+        return cls(offering, selection, version, resolve_class_rules(exercise, offering))
 
     @property
     def course(self) -> CourseRecord | None:
@@ -151,7 +150,7 @@ def find_seal(cohort: Cohort, rules: Rules) -> Seal:
     version = cohort.version
     if not version.needs_release:
         return Seal()
-    release = _to_unix(find_release_time(rules, cohort.rules, cohort.exercise_rules))
+    release = _to_unix(find_release_time(rules, cohort.rules))
     due = max(_to_unix(rules.end), _to_unix(cohort.rules.end))
     tests = {"": -math.inf, AFTER_DUE_DATE: min(due, release)}.get(version.seal, release)
     return Seal(due, tests, release if version.manual else tests)

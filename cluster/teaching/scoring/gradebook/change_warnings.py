@@ -44,16 +44,21 @@ def find_reveal_time(rules: Rules, exercise_rules: Rules) -> datetime | None:
     They stay hidden while the student may submit. Only a teacher who sets `reveal` before the exercise's own
     deadline has asked for the opposite.
     """
-    return _postpone(rules.reveal, rules, exercise_rules.deadline)
+    if rules.reveal and rules.end and rules.end != exercise_rules.deadline:
+        return max(rules.reveal, rules.end)
+    return rules.reveal
 
 
-def find_release_time(rules: Rules, class_rules: Rules, exercise_rules: Rules) -> datetime | None:
-    """Return the same for sealed results, to a student whose class has these rules."""
-    return _postpone(rules.release, rules, exercise_rules.deadline if rules.end == class_rules.end else None)
+def find_release_time(rules: Rules, class_rules: Rules) -> datetime | None:
+    """Return from when a student with these rules gets sealed results; None for not yet.
 
-
-def _postpone(time: datetime | None, rules: Rules, common_deadline: datetime | None) -> datetime | None:
-    return max(time, rules.end) if time and rules.end and rules.end != common_deadline else time
+    They wait for the student's and the class's end, so that moving a deadline never opens an exam. Closing
+    ends the class's time early, but not an extension, for which the teacher may reopen it.
+    """
+    ends = {rules.end, class_rules.end}
+    if rules.closed:
+        ends.remove(class_rules.end)
+    return rules.release and max([rules.release, *filter(None, ends)])
 
 
 def list_change_warnings(change: ExerciseChange) -> list[str]:
@@ -186,23 +191,23 @@ def _check_reveals(change: ExerciseChange) -> Iterator[str]:
 
 
 def _check_release(change: ExerciseChange) -> Iterator[str]:
-    """Warn if results wait for a release, or if a class gets them while students can still submit."""
+    """Warn if results wait for a release, or if one class gets them while another can still submit."""
     exercise = change.after
     course = _find_course(exercise, change.course)
     own = course or exercise
     if not own.needs_release:
         return
-    time = find_release_time(own.rules, own.rules, exercise.rules)
+    time = find_release_time(own.rules, own.rules)
     if time is None:
         if change.before is None or change.before.version != exercise.version:
             command = f"javacluster exercises release {shlex.quote(exercise.name)}"
             yield f"No release time is set: `{command}` gives students the sealed results and the marks"
         return
-    classes = [each.rules for each in exercise.courses] or [exercise.rules]
-    if any(each.end and _accepts_work(each, max(time, change.now)) for each in (own.rules, *classes)):
-        yield f"Results are released from {format_time(time)}, while some students can still submit"
+    classes = [each.rules for each in exercise.courses]
+    if course and any(each.end and _accepts_work(each, max(time, change.now)) for each in classes):
+        yield f"Results are released from {format_time(time)}, while another course can still submit"
     if time != own.rules.release and change.now < time:
-        yield f"Results stay sealed until {format_time(time)}, because students can submit until then"
+        yield f"Results stay sealed until the work ends at {format_time(time)}, or you close the exercise"
 
 
 def _check_versions(change: ExerciseChange) -> Iterator[str]:

@@ -189,7 +189,8 @@ class Grade:
     def remarks(self) -> str:
         """All remarks for the teacher."""
         parts = [f"{part.name}: {part.trouble}" for part in self.parts if part.trouble and not self.trouble]
-        remarks = (self.submission.status, self.trouble, *parts, self.suspicion, *self.notes)
+        unmarked = f"unmarked: {' and '.join(self.manual)}" if self.manual else ""
+        remarks = (self.submission.status, self.trouble, unmarked, *parts, self.suspicion, *self.notes)
         return "; ".join(filter(None, remarks))
 
 

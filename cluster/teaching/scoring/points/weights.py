@@ -59,9 +59,10 @@ def describe_points(rubric: Rubric) -> str:
         origin = "the tests' own weights"
     else:
         origin = "one for each test"
-    if settings.manual:
-        origin += f"; {number(sum(settings.manual.values()))} more that a person marks"
-    return origin if settings.out_of is UNSET else f"{origin}, scaled to {number(settings.out_of)}"
+    manual = sum(settings.manual.values())
+    if settings.out_of is not UNSET:
+        origin += f", scaled to {number(settings.out_of - manual)}"
+    return f"{origin}; a person marks {number(manual)} more" if manual else origin
 
 
 def check_weights(rubric: Rubric) -> Iterator[Notice]:

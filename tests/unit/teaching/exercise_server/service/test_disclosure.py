@@ -161,15 +161,20 @@ def test_a_platform_gets_each_grade_when_its_students_own_deadline_has_passed(wo
     assert (world.read_platform(), list_shown(world, extended)) == ({"u1": 4, "u2": 4}, (4, "t0 t1 t2 t3"))
 
 
-def test_an_extension_until_the_exercises_deadline_postpones_an_earlier_courses_release(world):
-    publish_exam(world, rules={"deadline": (deadline := world.format_time(DAY))}, sealed=True)
-    student = world.admit()
-    course = world.ask("GET")["courses"][0]["id"]
-    world.ask(
-        "PATCH", f"/courses/{course}", {"deadline": world.format_time(-9), "release": world.format_time(0)}
+def test_a_release_waits_for_a_moved_deadline_and_closing_ends_only_the_time_of_the_class(world):
+    publish_exam(
+        world, rules={"deadline": world.format_time(-9), "release": world.format_time(0)}, sealed=True
     )
-    world.adjust(student, deadline=deadline)
-    assert world.view(student)["sealed"]
+
+    def list_sealed():
+        return ["sealed" in world.view(each) for each in (world.first, world.second)]
+
+    assert list_sealed() == [False, False]
+    assert "stay sealed" in " ".join(world.ask("PATCH", "", {"deadline": world.format_time(DAY)})["warnings"])
+    world.adjust(world.second, deadline=world.format_time(2 * DAY))
+    assert list_sealed() == [True, True]
+    world.ask("PATCH", "", {"closed": True})
+    assert list_sealed() == [False, True]
 
 
 def test_a_sealed_attempt_without_points_waits_for_the_teacher(world):

@@ -175,3 +175,11 @@ def test_each_change_with_a_link_names_its_holder_in_the_history(world):
     renamed = link.replace(link.split(".")[4], "TGVl")
     unnamed = link.replace(f".{link.split('.')[4]}.", ".")
     assert [world.call("GET", "/v1/teacher", each)[0] for each in (renamed, unnamed)] == [401, 401]
+
+
+def test_erasing_a_student_erases_their_marks(world):
+    world.solve(world.first, "v2=3")
+    mark(world, world.first, comments=[COMMENT])
+    world.ask("PATCH", "/students", {"erase": ["s1"]})
+    assert world.ask("GET", "/comments")["comments"] == []
+    assert world.query("SELECT id FROM students WHERE adjustments IS NOT NULL") == []
