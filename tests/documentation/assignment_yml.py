@@ -49,7 +49,9 @@ TOPICS = {
             "ignore_annotations",
             "groups",
             "out_of",
+            "manual",
             "hidden",
+            "sealed",
         ),
         """A unit test is named by its method, its class, `Class.method` or its package, and an
 input/output test by its name in the results. `*` stands for any text; put such a name in quotes. A name that
