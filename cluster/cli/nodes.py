@@ -12,7 +12,6 @@ from cluster.local.forks import fork
 
 SHARED = (
     "cluster.core.node",
-    "cluster.gateway.routes.interfaces_openapi",
     "cluster.gateway.components",
     "cluster.gateway.routes.openapi",
     "cluster.gateway.routes.v1",
