@@ -25,7 +25,7 @@ export {
 export { forEachDiagnostic, lintGutter, nextDiagnostic, setDiagnostics } from "@codemirror/lint";
 export { unifiedMergeView } from "@codemirror/merge";
 export { highlightSelectionMatches, search, searchKeymap } from "@codemirror/search";
-export { EditorState } from "@codemirror/state";
+export { Compartment, EditorState } from "@codemirror/state";
 export {
   Decoration,
   drawSelection,
@@ -35,6 +35,7 @@ export {
   highlightSpecialChars,
   keymap,
   lineNumbers,
+  WidgetType,
 } from "@codemirror/view";
 export { highlightCode, tags } from "@lezer/highlight";
 export { unzipSync, zipSync } from "fflate";

@@ -79,6 +79,9 @@ interface Editor {
   mark(file: ProjectFile, diagnostics: EditorDiagnostic[]): void;
   /** Highlight the line of a trace's step in the file that is shown, and scroll to it. */
   markLine(marked: MarkedLine | null): void;
+  /** Show texts below lines of the read-only file that is shown; for line 0, above the file. */
+  annotate(notes: { line: number; text: string }[]): void;
+  cursorLine(): number;
 }
 
 interface EditorHooks {

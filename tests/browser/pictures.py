@@ -8,6 +8,7 @@ The command starts a cluster of its own and kills its leader; it takes about a m
 from __future__ import annotations
 
 import contextlib
+import shutil
 import sys
 import tempfile
 import threading
@@ -16,6 +17,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from selenium.webdriver import Chrome
+from selenium.webdriver.common.keys import Keys
 
 from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.api.gradebook import AdjustmentsAsked
@@ -76,6 +78,7 @@ def main() -> None:
         show_editor(chrome, url)
         show_exercise(chrome, url)
         show_teachers_page(chrome, url)
+        show_marking(chrome, url)
         say("load")  # last, since the dashboard shows the latest rate and latency
         load(cluster)
         resize(chrome, *DASHBOARD)
@@ -172,6 +175,35 @@ def show_teachers_page(chrome: Chrome, url: str) -> None:
     page.get("#points")
     page.get("#compare input").click()
     picture(chrome, "light", WIDE, "teachers-page-student")
+
+
+def show_marking(chrome: Chrome, url: str) -> None:
+    """Mark one student of an exam, and begin with the next."""
+    gateway, size = url.rstrip("/"), (1280, 760)
+    client = Client(gateway)
+    with tempfile.TemporaryDirectory() as place:
+        folder = Path(shutil.copytree(DOCS.parent / "examples/bank", Path(place) / "exam"))
+        settings = (folder / "assignment.yml").read_text().replace("out_of: 10", "out_of: 100")
+        (folder / "assignment.yml").write_text(settings + "manual: {Design: 20, Style: 10}\nsealed: true\n")
+        exercise = client.exercises.publish("exam", client.prepare_exercise(folder)[0]).id
+        starter = (folder / "Account.java").read_text()
+    check = "if (amount > balance) throw new Overdraft(amount);\n        balance -= amount;"
+    listed = [Enrolment(id=f"s{1000 + each}", name=f"Student {each}") for each in range(1, 4)]
+    for student in client.exercises.enrol(exercise, listed):
+        own = StudentClient(str(Link(gateway, exercise, student.credential)))
+        own.wait(own.submit({"Account.java": starter.replace("// Your code.", check)}))
+    resize(chrome, *size)
+    page = TeacherPage.open(chrome, url, client.exercises.open(exercise).credential)
+    page.click("Mark")
+    page.get("#part-points :focus")
+    page.press("14", Keys.TAB, "8", Keys.TAB, "9", Keys.TAB, "Refuse a negative amount here.", Keys.ENTER)
+    page.press("Explain each public method.")
+    page.chord(Keys.CONTROL, Keys.ENTER)
+    page.wait_for("#top h2", "Student 2")
+    page.wait_for("#suggestions", "Refuse")
+    page.press("15", Keys.TAB, "8", Keys.TAB, "9", Keys.TAB, "negative", Keys.DOWN, Keys.ENTER)
+    page.get("#comment-line").send_keys("13", Keys.TAB, "Report the missing amount, not all.", Keys.ENTER)
+    picture(chrome, "light", size, "marking")
 
 
 @contextlib.contextmanager

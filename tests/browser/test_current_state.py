@@ -127,7 +127,7 @@ def test_a_teacher_revokes_a_link_archives_a_course_and_deletes_an_exercise(brow
     page.click("Continue")
     page.click("Revoke")
     page.wait_for("dialog h2", "Ann Lee (ann) has a new link")
-    assert shared != page.value("#class-link") == link_course(group)
+    assert shared != page.value("#field-link") == link_course(group)
     page.click("Close")
     with page.follow():
         browser.get(shared)

@@ -44,12 +44,12 @@ def test_enrolling_a_student_with_a_used_id_gives_no_link_without_a_confirmation
     answer(page, "Another person")
     page.click("Enrol")
     page.wait_for("dialog [role=alert]", "use another ID")
-    assert (page.all("#class-link"), list_students(group)) == ([], before)
+    assert (page.all("#field-link"), list_students(group)) == ([], before)
 
     answer(page, "The same person")
     page.click("Enrol")
     page.wait_for("dialog h2", "Eva Lee (ANN) was enrolled already")
-    assert page.value("#class-link").endswith(before["ann"].credential)
+    assert page.value("#field-link").endswith(before["ann"].credential)
     page.click("Close")
 
     enrol(page, "kim", "Bo Kim")

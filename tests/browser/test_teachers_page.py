@@ -295,10 +295,10 @@ def test_a_teacher_adopts_enrols_drops_and_erases_students_and_removes_an_exerci
     page.press("BOB", Keys.TAB, "Dee Late", Keys.ENTER)
     page.wait_for("dialog [role=alert]", "already")
     assert page.violations() == []
-    page.get("#class-id").clear()
-    page.get("#class-id").send_keys("dee", Keys.ENTER)
+    page.get("#field-id").clear()
+    page.get("#field-id").send_keys("dee", Keys.ENTER)
     page.wait_for("dialog", "Dee Late (dee) is enrolled")
-    link = page.get("#class-link").get_property("value")
+    link = page.get("#field-link").get_property("value")
     page.click("Close")
 
     change("Drop", "a student", f"{HOSTILE} (bob)", f"drops {HOSTILE} (bob)")

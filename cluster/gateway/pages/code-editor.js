@@ -1,6 +1,7 @@
 // The editor: one CodeMirror view, and for each file a state with its undo history and diagnostics.
 
 import { acceptProposal, completion } from "./completion.js";
+import { el } from "./dom.js";
 import { HIGHLIGHTING } from "./highlighting.js";
 import { addImport } from "./java-text.js";
 import * as cm from "./libraries.js";
@@ -105,7 +106,22 @@ const READ_ONLY = [
 /** The time limit makes the difference of large files coarser. */
 const DIFFERENCE = { mergeControls: false, diffConfig: { scanLimit: 5000, timeout: 500 } };
 
+const NOTES = new cm.Compartment();
+
+class Note extends cm.WidgetType {
+  /** @param {string} text */
+  constructor(text) {
+    super();
+    this.text = text;
+  }
+
+  toDOM() {
+    return el("div", { class: "line-note" }, this.text);
+  }
+}
+
 const EXTENSIONS = [
+  NOTES.of([]),
   cm.EditorView.updateListener.of(({ view, selectionSet, docChanged }) => {
     if (view.hasFocus && (selectionSet || docChanged)) requestAnimationFrame(() => uncoverCursor(view));
   }),
@@ -264,6 +280,17 @@ export function createEditor(parent, hooks) {
     },
     focus: () => view.focus(),
     edit: (changes) => view.dispatch({ changes }),
+    annotate(notes) {
+      const { doc } = view.state;
+      const ranges = notes.map(({ line, text }) =>
+        cm.Decoration.widget({ widget: new Note(text), block: true, side: line ? 1 : -1 }).range(
+          line ? doc.line(Math.min(line, doc.lines)).to : 0,
+        ),
+      );
+      const decorations = cm.EditorView.decorations.of(cm.Decoration.set(ranges, true));
+      view.dispatch({ effects: NOTES.reconfigure(decorations) });
+    },
+    cursorLine: () => view.state.doc.lineAt(view.state.selection.main.head).number,
     markLine(line) {
       marked = line;
       // A change of the text removes the mark, and the view takes no update during that one.

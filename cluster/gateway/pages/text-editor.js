@@ -37,5 +37,7 @@ export function createEditor(parent, hooks) {
     },
     mark() {}, // the list of problems below the editor has them
     markLine() {}, // without the libraries, there are no traces
+    annotate() {}, // the list beside the editor has the comments
+    cursorLine: () => area.value.slice(0, area.selectionStart).split("\n").length,
   };
 }

@@ -29,6 +29,7 @@ import {
 } from "./grade-notes.js";
 import { drawAttempts, drawResult, drawRules, drawState, findFirstError } from "./grades.js";
 import { capitalize } from "./hints.js";
+import { drawMarks } from "./marks.js";
 import { splitter } from "./splitter.js";
 import { drawStatement } from "./statement.js";
 import { GatewayError } from "./student.js";
@@ -78,9 +79,10 @@ export function chooseRefreshDelay({ rules, now, student }, ageMs) {
 
 /** Return an attempt's points with the first reason for missing ones, for screen readers.
  * @type {(attempt: Attempt, rules: Rules) => string} */
-function describeAttempt({ result, timeout, late }, rules) {
+function describeAttempt({ result, timeout, late, sealed }, rules) {
   if (timeout) return `A test has reached its time limit${timeout.location && ` at ${timeout.location}`}.`;
   if (!result) return "Submitted.";
+  if (sealed) return `Submitted. Results are sealed. ${findFirstError(result.compiler)}`.trim();
   if (result.points === null)
     return `Not graded. ${capitalize(result.message)}. ${result.compiler.slice(0, SPOKEN_MAX)}`.trim();
   const test = result.tests.find(({ passed }) => !passed);
@@ -98,10 +100,10 @@ function describeAttempt({ result, timeout, late }, rules) {
 
 /** Return all that a view says about the result of an attempt. If it changes, the shown result is stale.
  * @type {(view: StudentView, number: number | undefined) => string} */
-function summarizeResult({ attempts, rules, now }, number) {
+function summarizeResult({ attempts, rules, now, grade, sealed }, number) {
   const attempt = attempts.find((one) => one.number === number);
   if (!attempt || attempt.status === "pending") return "";
-  return JSON.stringify([attempt, rules.late_penalty, hasPassed(rules.reveal, now)]);
+  return JSON.stringify([attempt, grade, sealed, rules.late_penalty, hasPassed(rules.reveal, now)]);
 }
 
 export class Assignment {
@@ -198,8 +200,9 @@ export class Assignment {
 
   #showLatest() {
     this.#showState("No result yet", "Submit runs your teacher's tests on your code.", "empty");
-    const last = this.#view.attempts.at(-1);
-    if (last) this.#open(last.number);
+    const { attempts, manual, grade } = this.#view;
+    const number = (manual && grade?.attempt) || attempts.at(-1)?.number; // the one with the marks comes first
+    if (number) this.#open(number);
   }
 
   /** @param {string} name */
@@ -318,7 +321,7 @@ export class Assignment {
   /** @param {Attempt} attempt */
   #showAttempt(attempt) {
     const { number, created, submission } = attempt;
-    const { rules } = this.#view;
+    const { rules, manual } = this.#view;
     if (submission) this.#reminder.noteSubmission(number, this.#drafts.fromAttempt(attempt));
     const restore = () => {
       const skipped = Object.keys(submission?.files_base64 ?? {});
@@ -339,7 +342,9 @@ export class Assignment {
       ),
       submission ? button({ class: "link" }, restore, "Restore this code") : "",
     );
-    this.#result.replaceChildren(head, ...drawResult(attempt, this.#playground.workspace, rules));
+    const { workspace } = this.#playground;
+    const [score, ...details] = drawResult(attempt, workspace, this.#view);
+    this.#result.replaceChildren(head, score, ...drawMarks(attempt, manual, workspace), ...details);
     this.#announce(describeAttempt(attempt, rules));
     if (attempt.status === "pending") this.#explainWait();
   }

@@ -3,24 +3,14 @@
 import { drawQuestion } from "./class-list.js";
 import { menu } from "./dialogs.js";
 import { button, el } from "./dom.js";
-import { showForm, showMessage } from "./form-dialog.js";
-import { OWN_URL } from "./gateway.js";
-import { formatError, formatShare } from "./grade-notes.js";
+import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
+import { formatError, formatShare, nameStudent } from "./grade-notes.js";
 import { drawText } from "./hints.js";
 import { GatewayError } from "./student.js";
-import { warnOfLoopback } from "./student-links.js";
+import { drawLinkField, linkCourse, warnOfLoopback } from "./student-links.js";
 
 const LISTED_MAX = 50;
 const TEXT_MAX = 200;
-
-/** @param {{id: string, name: string}} student */
-const nameStudent = ({ id, name }) => (name ? `${name} (${id})` : id);
-
-/** @type {(label: string, control: HTMLElement) => HTMLElement} */
-function drawField(label, control) {
-  control.id = `class-${label.toLowerCase()}`;
-  return el("div", { class: "field" }, el("label", { for: control.id }, label), control);
-}
 
 /** @param {Pick<ClassChange, "description" | "warnings" | "changed_grades">} change */
 export function drawPreview({ description, warnings, changed_grades: grades }) {
@@ -96,7 +86,7 @@ export class ClassMenu {
     const send = async () => select.value;
     return showForm(this.#page.root, {
       title,
-      content: [drawField(label, select)],
+      content: [labelField("choice", label, select)],
       action: "Continue",
       send,
     });
@@ -163,13 +153,7 @@ export class ClassMenu {
 
   async #enrol() {
     this.#notice.clear();
-    const id = el("input", {
-      type: "text",
-      required: true,
-      maxlength: TEXT_MAX,
-      autocomplete: "off",
-      pattern: ".*\\S.*",
-    });
+    const id = createNameInput();
     const name = el("input", { type: "text", maxlength: TEXT_MAX, autocomplete: "off" });
     const column = this.#term?.course.id_column;
     const hint = column ? `Take the ID from the column “${column}” of the class list.` : "";
@@ -203,7 +187,7 @@ export class ClassMenu {
         return null;
       }
     };
-    const fields = [drawField("ID", id), drawField("Name", name), questions];
+    const fields = [labelField("id", "ID", id), labelField("name", "Name", name), questions];
     const content = [hint && el("p", { class: "muted" }, hint), ...fields];
     const { student } =
       (await showForm(this.#page.root, { title: "Enrol a student", content, action: "Enrol", send })) ?? {};
@@ -217,10 +201,6 @@ export class ClassMenu {
 
   /** @type {(course: Course, student: CourseStudent, event: string, warning?: string) => Promise<void>} */
   #showLink(course, student, event, warning = "") {
-    const base = course.public_url ? `${course.public_url}/` : OWN_URL;
-    const url = new URL(`courses/${course.id}#${student.credential}`, base).href;
-    const link = el("textarea", { rows: 4, readonly: true }, url);
-    link.addEventListener("focus", () => link.select());
     const once = this.#page.owner ? "" : " This page shows it only once.";
     return showMessage(
       this.#page.root,
@@ -228,7 +208,7 @@ export class ClassMenu {
       el("p", {}, `Copy this link now, and send it to the student.${once}`),
       warnOfLoopback(course),
       warning && el("p", { class: "warn" }, warning),
-      drawField("Link", link),
+      drawLinkField("Link", linkCourse(course, student)).field,
     );
   }
 }

@@ -40,6 +40,11 @@ export class CodeViewer {
   /** The files that have a tab.
    * @type {{files: ProjectFile[]}} */
   project = { files: [] };
+  /** Is called with a line that the reader has clicked, and whether they want to write about it.
+   * @type {(line: number, writes: boolean) => void} */
+  chooseLine = () => {};
+  /** @type {import("./marks.js").LineComment[]} */
+  #comments = [];
   /** @type {ProjectFile[]} */
   #submitted = [];
   /** @type {ProjectFile[] | null} */
@@ -76,7 +81,17 @@ export class CodeViewer {
       el("div", { class: "pane-foot" }, this.#compareLabel, this.#summary),
     );
     parent.append(this.element);
-    this.#editor = createEditor(this.#host, { changed() {}, complete: async () => null });
+    this.#editor = createEditor(this.#host, {
+      changed() {},
+      complete: async () => null,
+      clickLine: ({ line, onNumber }) => this.chooseLine(line, onNumber),
+    });
+    this.#host.addEventListener("keydown", (event) => {
+      const isInCode = /** @type {Element} */ (event.target).matches(".cm-content, textarea");
+      if (event.key !== "Enter" || !isInCode || event.ctrlKey || event.metaKey) return;
+      event.preventDefault();
+      this.chooseLine(this.#editor.cursorLine(), true);
+    });
     this.#compare.addEventListener("change", () => this.#listTabs());
     this.#tabs.addEventListener("keydown", (event) => {
       const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
@@ -89,12 +104,29 @@ export class CodeViewer {
   show({ submission }, previous) {
     this.#submitted = submission ? listFiles(submission) : [];
     this.#earlier = previous?.submission ? listFiles(previous.submission) : null;
+    this.#comments = [];
     this.#compareLabel.hidden = !previous;
     this.#compareText.textContent = `Show changes since attempt ${previous?.number}`;
     this.#listTabs();
   }
 
-  /** @type {(file: ProjectFile, line: number) => void} */
+  get fileName() {
+    return this.#file?.name ?? "";
+  }
+
+  /** Show each comment below its line.
+   * @param {import("./marks.js").LineComment[]} comments */
+  annotate(comments) {
+    this.#comments = comments;
+    this.#editor.annotate(comments.filter(({ file }) => file === this.fileName));
+  }
+
+  /** @param {number} line 0 for none */
+  highlight(line) {
+    this.#editor.markLine(this.#file && line ? { file: this.#file, line, kind: "chosen", before: 0 } : null);
+  }
+
+  /** @type {(file: Pick<ProjectFile, "name">, line: number) => void} */
   goTo({ name }, line) {
     this.#reveal();
     this.#open(this.project.files.find((file) => file.name === name));
@@ -121,6 +153,7 @@ export class CodeViewer {
     this.#host.hidden = shown.base64 !== undefined;
     this.#binary.hidden = !this.#host.hidden;
     this.#editor.show(shown);
+    this.annotate(this.#comments);
     if (shown.earlier && !this.#scrolled.has(shown)) {
       const earlier = shown.earlier.split("\n");
       const index = shown.text.split("\n").findIndex((line, at) => line !== earlier[at]);

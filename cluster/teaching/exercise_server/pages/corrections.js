@@ -1,20 +1,24 @@
-// The dialogs that change rules, extensions and manual points.
+// The dialogs that change rules, release results, and change extensions and manual points.
 
+import { el } from "./dom.js";
+import { showForm } from "./form-dialog.js";
 import { choiceField, editFields, lineField, numberField, textField, timeField } from "./forms.js";
 import { formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
-import { exercisePath } from "./link-gateway.js";
+import { drawPreview } from "./preview.js";
 import { read, write } from "./storage.js";
 import { GatewayError } from "./student.js";
 import { nameItem } from "./teacher-storage.js";
+
+/** @typedef {import("./rule-groups.js").RuleGroup} RuleGroup */
 
 const ATTEMPTS = { min: 1, max: 1000 };
 const COMMENT_MAX = 4000;
 const NAME_MAX = 200;
 const ZONE = `Times are in your time zone, ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
 
-/** @param {Rules} rules */
-const listRuleFields = (rules) => [
+/** @param {RuleGroup} group */
+const listRuleFields = ({ rules, needsRelease }) => [
   timeField("opens", "Opens", rules.opens),
   timeField("deadline", "Deadline", rules.deadline),
   timeField("late_until", "Late work until", rules.late_until),
@@ -30,34 +34,53 @@ const listRuleFields = (rules) => [
     ["last", "The last attempt counts"],
   ]),
   timeField("reveal", "Reveal hidden tests", rules.reveal),
+  ...(needsRelease
+    ? [timeField("release", "Release results", rules.release, "Until then they are sealed")]
+    : []),
   choiceField("closed", "State", rules.closed, [
     [false, "Follows the times above"],
     [true, "Closed: nobody can run or submit"],
   ]),
 ];
 
-/** @type {(page: TeacherPage, exercise: string, group: import("./rule-groups.js").RuleGroup) => Promise<unknown>} */
-export function editRules({ root, gateway }, exercise, { name, rules, course }) {
-  const path = exercisePath({ exercise }, course ? `courses/${course.id}` : "");
+/** @type {(page: TeacherPage, group: RuleGroup) => Promise<unknown>} */
+export function editRules({ root, gateway }, group) {
+  const { path, audience } = group;
   return editFields(root, {
-    title: `Rules for ${course ? `all students of ${name}` : name.toLowerCase()}`,
+    title: `Rules for ${audience}`,
     text: `Changes also apply to stored attempts, and so may change grades. ${ZONE}`,
-    fields: listRuleFields(rules),
+    fields: listRuleFields(group),
     preview: (changes) => gateway.call("PATCH", path, { ...changes, dry_run: true }),
     save: (changes) => gateway.call("PATCH", path, changes),
   });
 }
 
+/** Release the sealed results. `now` is the gateway's time, since the teacher's clock may be wrong.
+ * @type {(page: TeacherPage, group: RuleGroup, now: string) => Promise<unknown>} */
+export async function releaseResults({ root, gateway }, { path, audience }, now) {
+  /** @type {Exercise} */
+  const preview = await gateway.call("PATCH", path, { release: now, dry_run: true });
+  const text =
+    "Students then see their results and marks, and a learning platform gets the grades. An unmarked student gets the grade once it is marked. The release waits for each student's deadline.";
+  return showForm(root, {
+    title: `Release the results for ${audience}?`,
+    content: [el("p", {}, text), el("div", { id: "preview" }, ...drawPreview(preview))],
+    action: "Release now",
+    send: () => gateway.call("PATCH", path, { release: now }),
+  });
+}
+
 /** @typedef {(method: string, body?: object) => Promise<StudentDetails>} CallStudent */
 
-const createAuthorField = () =>
-  lineField(
-    "author",
-    "Your name",
-    read("sessionStorage", nameItem("author")) ?? "",
-    NAME_MAX,
-    "Optional, for the history of the grade",
-  );
+/** Return the name that the teacher has entered in this tab. */
+export const recallAuthor = () => read("sessionStorage", nameItem("author")) ?? "";
+
+/** A link with a signed name needs no field.
+ * @param {TeacherView} view */
+const listAuthorFields = ({ name }) =>
+  name
+    ? []
+    : [lineField("author", "Your name", recallAuthor(), NAME_MAX, "Optional, for the history of the grade")];
 
 /** Return a function that saves changes, unless someone else has changed one of these settings meanwhile.
  * The refusal shows their values, and the next call replaces them.
@@ -65,7 +88,7 @@ const createAuthorField = () =>
 function guardAgainstOverwriting(call, student, names) {
   let seen = student.adjustments;
   return async (changes) => {
-    write("sessionStorage", nameItem("author"), String(changes.author));
+    write("sessionStorage", nameItem("author"), String(changes.author ?? ""));
     const expected = Object.fromEntries(names.map((name) => [name, seen[name]]));
     try {
       return await call("PATCH", { ...changes, expected });
@@ -78,21 +101,21 @@ function guardAgainstOverwriting(call, student, names) {
   };
 }
 
-/** @type {(parent: ParentNode, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
-export function editExtension(parent, { student, rules }, call) {
+/** @type {(page: TeacherPage, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
+export function editExtension({ root, view }, { student, rules }, call) {
   const { deadline, attempts } = student.adjustments;
   const usual = "Leave it empty for the rule of the class";
   const deadlineHint = deadline ? usual : `${usual}: ${rules.deadline ? formatDate(rules.deadline) : "none"}`;
   const attemptsHint = attempts ? usual : `${usual}: ${rules.attempts ?? "any number"}`;
   const save = guardAgainstOverwriting(call, student, ["deadline", "attempts"]);
-  return editFields(parent, {
+  return editFields(root, {
     title: `Extension for ${student.name || student.id}`,
     text: `It applies to this student only. ${ZONE}`,
     fields: [
       timeField("deadline", "Deadline", deadline, deadlineHint),
       numberField("attempts", "Attempts in all", attempts, ATTEMPTS, attemptsHint),
     ],
-    notes: [createAuthorField()],
+    notes: listAuthorFields(view),
     preview: async (changes) => {
       const details = await call("PATCH", { ...changes, is_extension: true, dry_run: true });
       return { ...details, warnings: details.warnings.map(capitalize) };
@@ -101,20 +124,20 @@ export function editExtension(parent, { student, rules }, call) {
   });
 }
 
-/** @type {(parent: ParentNode, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
-export function editPoints(parent, { student, points_max: maximum }, call) {
+/** @type {(page: TeacherPage, details: StudentDetails, call: CallStudent) => Promise<StudentDetails | null>} */
+export function editPoints({ root, view }, { student, points_max: maximum }, call) {
   const { points, comment } = student.adjustments;
   const limits = { min: 0, max: maximum, decimals: true };
   const earlier = student.grade?.manual && student.grade.points_max !== maximum;
   const hint = `${earlier ? `Now ${formatShare(student.grade)}. ` : ""}Leave it empty for the points of the attempts`;
-  return editFields(parent, {
+  return editFields(root, {
     title: `Points and comment for ${student.name || student.id}`,
     text: "Manual points replace the grade, also after further attempts or a regrade.",
     fields: [
       numberField("points", `Points of ${formatPoints(maximum)}`, points, limits, hint),
       textField("comment", "Comment", comment, COMMENT_MAX, "The student sees it"),
     ],
-    notes: [createAuthorField()],
+    notes: listAuthorFields(view),
     save: guardAgainstOverwriting(call, student, ["points", "comment"]),
   });
 }

@@ -22,6 +22,7 @@ import {
 import { setUpTheme } from "./header.js";
 import { capitalize } from "./hints.js";
 import { LinkGateway } from "./link-gateway.js";
+import { explainWithheld } from "./marks.js";
 import { offerOwnTab } from "./own-tab.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { GatewayError } from "./student.js";
@@ -49,7 +50,7 @@ function drawExercise(exercise, now) {
     ["Opens", rules.opens && !hasPassed(rules.opens, now) && formatDate(rules.opens)],
     ...listDeadlines(rules),
     ["Attempts", left !== null && !refusal && `${left} of ${rules.attempts} left`],
-    ["Grade", grade ? capitalize(explainGrade(grade)) : exercise.in_doubt && "Your teacher will decide"],
+    ["Grade", grade ? capitalize(explainGrade(grade)) : explainWithheld(exercise)],
     ["Comment", drawComment(comment)],
   ]);
   return el(
@@ -77,9 +78,7 @@ function drawCourse({ exercises, now }) {
     points: exercises.reduce((sum, { grade, points_max }) => sum + scalePoints(grade, points_max), 0),
     points_max: exercises.reduce((sum, { points_max }) => sum + points_max, 0),
   };
-  const ending = exercises.some(({ in_doubt }) => in_doubt)
-    ? ", besides those that your teacher will decide."
-    : ".";
+  const ending = exercises.some(explainWithheld) ? ", besides those that are not final yet." : ".";
   return [
     el("p", { id: "total" }, "You have ", el("b", {}, formatScore(total)), ending),
     el("ol", { id: "exercises" }, ...exercises.map((exercise) => drawExercise(exercise, now))),
@@ -143,8 +142,8 @@ async function refresh() {
 /** Drawing the same again would take the focus from a link.
  * @param {(HTMLElement | string)[]} parts */
 function show(parts) {
-  const drawn = el("div", {}, ...parts);
-  if (drawn.innerHTML !== $("course").innerHTML) $("course").replaceChildren(...drawn.childNodes);
+  const drawn = el("main", { id: "course" }, ...parts);
+  if (!drawn.isEqualNode($("course"))) $("course").replaceChildren(...drawn.childNodes);
 }
 
 requireBrowser();

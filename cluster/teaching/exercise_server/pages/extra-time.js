@@ -1,7 +1,7 @@
 // The dialog that gives several students extra minutes. Each student gets an ordinary extension.
 
 import { checkListField, editFields, numberField } from "./forms.js";
-import { formatError } from "./grade-notes.js";
+import { formatError, nameStudent } from "./grade-notes.js";
 import { exercisePath } from "./link-gateway.js";
 import { GatewayError } from "./student.js";
 import { count } from "./text.js";
@@ -9,9 +9,6 @@ import { count } from "./text.js";
 const MINUTES = { min: 1, max: 7 * 24 * 60, required: true };
 /** The pause after the gateway's rate limit has refused a request. */
 const RETRY_MS = 1000;
-
-/** @param {Student} student */
-const nameStudent = ({ id, name }) => (name ? `${name} (${id})` : id);
 
 /** Ask for the students and the minutes. Return a sentence on what was saved; null if nothing was.
  * @type {(page: TeacherPage, exercise: string, students: Student[]) => Promise<string | null>} */

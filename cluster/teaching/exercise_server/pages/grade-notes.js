@@ -35,6 +35,9 @@ export function formatDate(time, zone = true) {
   return /[\p{sc=Hebrew}\p{sc=Arabic}]/u.test(text) ? `\u2067${text}\u2069` : text;
 }
 
+/** @param {{id: string, name: string}} student */
+export const nameStudent = ({ id, name }) => (name ? `${name} (${id})` : id);
+
 /** @param {unknown} error */
 export const formatError = (error) => `${capitalize(messageOf(error)).replace(/\.$/, "")}.`;
 
@@ -59,8 +62,8 @@ export const deductPenalty = ({ points, points_max, late }, { late_penalty: pena
 
 /** Return the milliseconds from `now` until these rules next change what a student sees; Infinity for never.
  * @type {(rules: Rules, now: number) => number} */
-export function findNextChange({ opens, deadline, late_until, reveal }, now) {
-  const delays = [opens, deadline, late_until, reveal].map((time) => Date.parse(time ?? "") - now);
+export function findNextChange({ opens, deadline, late_until, reveal, release }, now) {
+  const delays = [opens, deadline, late_until, reveal, release].map((time) => Date.parse(time ?? "") - now);
   return Math.min(...delays.filter((delay) => delay > 0));
 }
 

@@ -1,7 +1,7 @@
 // The columns and filters of an exercise's table.
 
 import { el, icon } from "./dom.js";
-import { drawTag, formatDate, formatShare, scalePoints } from "./grade-notes.js";
+import { drawTag, formatDate, formatPoints, formatShare, scalePoints } from "./grade-notes.js";
 import { nameColumn } from "./student-table.js";
 
 /** @typedef {Student & {outcomes: string}} Row */
@@ -28,6 +28,7 @@ export const FILTERS = {
   idle: { name: "Not started", accepts: ({ attempts, unsubmitted }) => !attempts && !unsubmitted },
   unsubmitted: { name: "With an unsubmitted draft", accepts: ({ unsubmitted }) => Boolean(unsubmitted) },
   doubtful: { name: "In doubt", accepts: ({ doubts }) => Boolean(doubts) },
+  unmarked: { name: "Unmarked", accepts: ({ unmarked }) => Boolean(unmarked) },
   incomplete: {
     name: "Below full points",
     accepts: ({ grade }) => !!grade && grade.points < grade.points_max,
@@ -68,7 +69,11 @@ function drawRemarks(row) {
     FILTERS.idle.accepts(row) && drawTag("not started", "quiet"),
     row.unsubmitted && drawTag("draft not submitted", "caution"),
     pending > 0 && drawTag("being graded"),
-    attempts > pending && !grade && drawTag(row.doubts ? "in doubt" : "not graded", "caution"),
+    row.unmarked && drawTag(row.marked_attempt ? "marks on another attempt" : "unmarked", "caution"),
+    attempts > pending &&
+      !grade &&
+      !row.unmarked &&
+      drawTag(row.doubts ? "in doubt" : "not graded", "caution"),
     Boolean(grade?.penalty) && drawTag("late", "caution"),
     grade?.manual && drawTag("manual"),
     grade?.kept && drawTag("kept"),
@@ -94,8 +99,17 @@ const testColumn = (label, index) => ({
   },
 });
 
-/** @type {(rows: Row[], labels: string[], open: (row: Row) => void) => Column[]} */
-export function listColumns(rows, labels, open) {
+/** @type {(name: string, heading: string, read: (row: Row) => number | undefined) => Column} */
+const pointsColumn = (name, heading, read) => ({
+  name,
+  heading: [heading],
+  kind: "number",
+  key: (row) => read(row) ?? -1,
+  draw: (row) => [read(row) === undefined ? "–" : formatPoints(read(row) ?? 0)],
+});
+
+/** @type {(rows: Row[], labels: string[], parts: string[], open: (row: Row) => void) => Column[]} */
+export function listColumns(rows, labels, parts, open) {
   /** @type {(Column | false)[]} */
   const columns = [
     nameColumn(open),
@@ -110,6 +124,8 @@ export function listColumns(rows, labels, open) {
       key: ({ grade }) => (grade ? scalePoints(grade, 1) : -1),
       draw: ({ grade }) => [formatShare(grade)],
     },
+    parts.length > 0 && pointsColumn("tests", "Tests", ({ tests }) => tests),
+    ...parts.map((part) => pointsColumn(`the part ${part}`, part, ({ marks }) => marks?.[part])),
     ...labels.map(testColumn),
     { name: "Attempts", kind: "number", key: countAttempts, draw: (row) => [String(countAttempts(row))] },
     {

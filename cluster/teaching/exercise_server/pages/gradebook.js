@@ -1,16 +1,17 @@
 // An exercise on the teacher's page: its rules, each test's pass rate, and the table of students.
 
-import { editRules } from "./corrections.js";
+import { editRules, releaseResults } from "./corrections.js";
 import { exportMenu } from "./csv.js";
 import { deleteExercise } from "./deletion.js";
 import { menu, Notice } from "./dialogs.js";
 import { button, el, icon, keepFocus } from "./dom.js";
 import { collectDoubts, decideDoubts } from "./doubts.js";
 import { giveExtraTime } from "./extra-time.js";
-import { drawFacts, formatError, formatPoints, scalePoints } from "./grade-notes.js";
+import { drawFacts, formatError, formatPoints, hasPassed, scalePoints } from "./grade-notes.js";
 import { FILTERS, filterFailing, labelTests, listColumns } from "./gradebook-columns.js";
 import { drawBar } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
+import { invite } from "./invitation.js";
 import { exercisePath } from "./link-gateway.js";
 import { describeRegrade, reviewRegrade } from "./regrade.js";
 import { drawRuleGroup, listRuleGroups } from "./rule-groups.js";
@@ -19,6 +20,8 @@ import { count } from "./text.js";
 
 /** @typedef {import("./gradebook-columns.js").Row} Row */
 /** @typedef {import("./rule-groups.js").RuleGroup} RuleGroup */
+
+export const ALL_MARKED = "No other student in the table is unmarked.";
 
 /** Name the courses that keep an older version.
  * @param {Exercise} exercise */
@@ -75,6 +78,7 @@ export class GradebookScreen {
       this.#task,
       owner?.limits ? button({}, () => owner.edit(id), "Edit") : "",
       owner ? button({}, () => owner.showLinks(id), "Links") : "",
+      owner ? button({}, () => this.#invite(), "Invite") : "",
       this.#changes,
       exportMenu(loadExport, this.#notice),
       el("span", { class: "gap" }),
@@ -94,6 +98,19 @@ export class GradebookScreen {
    * @param {string} id */
   findStudent(id) {
     return this.#rows.find((row) => row.id === id)?.number;
+  }
+
+  /** Show the next listed student who waits for marks, and return whether there is one.
+   * @param {number} [current] the number of the student who is shown */
+  async openUnmarked(current) {
+    const listed = this.table.listed.map(({ number }) => number);
+    const start = listed.indexOf(current ?? 0) + 1;
+    await this.load(); // other markers work too
+    const waiting = new Set(this.#rows.filter(FILTERS.unmarked.accepts).map(({ number }) => number));
+    const order = [...listed.slice(start), ...listed.slice(0, start)];
+    const student = order.find((number) => number !== current && waiting.has(number));
+    if (student) this.#page.go({ ...this.#place, student }, Boolean(current));
+    return Boolean(student);
   }
 
   /** @param {Place} previous */
@@ -123,12 +140,12 @@ export class GradebookScreen {
     this.#drawn = content;
     this.#rows = book.rows.map(({ student, outcomes }) => ({ ...student, outcomes }));
     const labels = labelTests(book.columns);
-    const columns = listColumns(this.#rows, labels, ({ number }) =>
+    const columns = listColumns(this.#rows, labels, Object.keys(book.exercise.manual ?? {}), ({ number }) =>
       this.#page.go({ ...this.#place, student: number }),
     );
     this.table.show(this.#rows, columns, [...Object.values(FILTERS), ...labels.map(filterFailing)]);
     const groups = listRuleGroups(book.exercise, this.#page.view.course?.id ?? this.#place.course);
-    keepFocus(this.#changes, () => this.#changes.replaceChildren(...this.#drawChanges(groups)));
+    keepFocus(this.#changes, () => this.#changes.replaceChildren(...this.#drawChanges(groups, book.now)));
     this.#drawCourses(book.exercise);
     keepFocus(this.#regrade, () => this.#drawRegrade(book.exercise, regrade));
     keepFocus(this.#doubts, () => this.#drawDoubts(book.exercise));
@@ -147,17 +164,25 @@ export class GradebookScreen {
   }
 
   /** Nothing changes an archived course.
-   * @param {RuleGroup[]} groups */
-  #drawChanges(groups) {
+   * @type {(groups: RuleGroup[], now: string) => (HTMLElement | string)[]} */
+  #drawChanges(groups, now) {
     const open = groups.filter(({ course }) => !course?.archived);
     if (!open.length) return [];
+    const page = this.#page;
+    const sealed = open.filter(({ rules, needsRelease }) => needsRelease && !hasPassed(rules.release, now));
+    /** @type {(label: string, choices: RuleGroup[], change: (group: RuleGroup) => unknown) => HTMLElement} */
+    const drawChoice = (label, choices, change) =>
+      choices.length > 1
+        ? menu(label, () => choices.map((group) => [group.name, () => change(group)]))
+        : button({}, () => change(choices[0]), label);
     /** @param {RuleGroup} group */
-    const edit = (group) =>
-      this.#finish(editRules(this.#page, this.#place.exercise ?? "", group), "The rules were saved.");
+    const release = (group) =>
+      this.#finish(releaseResults(page, group, this.#book?.now ?? now), "The release was saved.");
+    const mark = () => this.#finish(this.openUnmarked().then((isFound) => !isFound && ALL_MARKED));
     return [
-      open.length > 1
-        ? menu("Rules", () => open.map((group) => [group.name, () => edit(group)]))
-        : button({}, () => edit(open[0]), "Rules"),
+      this.#rows.some(FILTERS.unmarked.accepts) ? button({ class: "primary" }, mark, "Mark") : "",
+      sealed.length ? drawChoice("Release…", sealed, release) : "",
+      drawChoice("Rules", open, (group) => this.#finish(editRules(page, group), "The rules were saved.")),
       button({}, () => this.#giveExtraTime(), "Extra time"),
       button({}, () => this.#reviewRegrade(), "Regrade"),
     ];
@@ -169,6 +194,8 @@ export class GradebookScreen {
     const links = exercise.courses.map(({ id, name }) =>
       button({ class: "link" }, () => this.#page.go({ scope: id }), name),
     );
+    const sealed = this.#rows.filter((row) => row.sealed).length;
+    const isReleased = groups.some(({ rules }) => rules.release);
     const hasLinks = owner && !view.course && links.length > 0;
     return [
       ...drawFacts([
@@ -179,6 +206,7 @@ export class GradebookScreen {
         ...drawFacts([["Rules of", groups.length > 1 && el("b", {}, group.name)]]),
         ...drawRuleGroup(group),
       ]),
+      ...drawFacts([["Sealed for", sealed > 0 && isReleased && count(sealed, "student")]]),
     ];
   }
 
@@ -244,6 +272,7 @@ export class GradebookScreen {
       el("div", {}, ...drawTile(rows.length.toLocaleString(), rows.length === 1 ? "student" : "students")),
       drawCounter(FILTERS.idle, "not started", ""),
       el("div", {}, ...drawTile(given.length ? formatPoints(mean) : "–", "mean points")),
+      exercise.manual ? drawCounter(FILTERS.unmarked, "unmarked", "warn") : "",
       rows.some(FILTERS.unsubmitted.accepts) ? drawCounter(FILTERS.unsubmitted, "not submitted", "warn") : "",
       rows.some(({ platform }) => platform) ? drawCounter(FILTERS.undelivered, "not delivered", "bad") : "",
     );
@@ -296,6 +325,10 @@ export class GradebookScreen {
     const { id = "", practice_credential: credential } = this.exercise ?? {};
     if (owner) owner.tryExercise(id);
     else window.open(new URL(`exercises/${id}#${credential}`, gateway.url), "_blank", "noopener");
+  }
+
+  #invite() {
+    if (this.exercise) invite(this.#page, this.#place, this.exercise);
   }
 
   #giveExtraTime() {

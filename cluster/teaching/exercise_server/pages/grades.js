@@ -15,26 +15,21 @@ import {
   listDeadlines,
 } from "./grade-notes.js";
 import { capitalize, drawText } from "./hints.js";
+import { explainWithheld } from "./marks.js";
 import { findReference } from "./project.js";
 import { drawTest, drawTrace } from "./reports.js";
 import { count } from "./text.js";
 
 /** @param {StudentView} view */
-export function drawRules({
-  rules,
-  student,
-  attempts_left: left,
-  points_max,
-  grade,
-  in_doubt,
-  comment,
-  history,
-}) {
+export function drawRules(view) {
+  const { rules, student, attempts_left: left, points_max, manual = {}, grade, comment, history } = view;
+  const parts = Object.entries(manual).map(([name, maximum]) => `${formatPoints(maximum)} for ${name}`);
   const allowed = left === null ? "Any number" : `${left} of ${rules.attempts} left`;
   const change = history?.at(-1);
   return drawFacts([
     grade ? ["Your grade", describeGrade(grade)] : ["Points", formatPoints(points_max)],
-    ["Your grade", in_doubt && "Your teacher will decide"],
+    ["Marked by hand", parts.join(", ")],
+    ["Your grade", student !== null && explainWithheld(view)],
     [
       "Changed",
       change && change.cause !== "attempt" && `${formatDate(change.time, false)}: ${change.description}`,
@@ -163,14 +158,15 @@ export const findFirstError = (messages) =>
 const listUnexplained = ({ tests, compiler }) =>
   findFirstError(compiler) ? tests.filter(({ verdict }) => verdict !== "compile_error") : tests;
 
-/** @type {(attempt: Attempt, workspace: SourceView, rules: Rules) => (HTMLElement | string)[]} */
-export function drawResult({ result, timeout, late }, workspace, rules) {
+/** With `manual` parts, the result's points are only those of the tests.
+ * @type {(attempt: Attempt, workspace: SourceView, record: Pick<StudentView, "rules" | "manual">) => (HTMLElement | string)[]} */
+export function drawResult({ result, timeout, late, sealed }, workspace, { rules, manual }) {
   if (!result && timeout) return [drawTimeout(timeout, workspace)];
   if (!result)
     return [
       drawState("Waiting for the result", "Your submission is stored. You may close this page.", "busy"),
     ];
-  if (result.points === null)
+  if (result.points === null && !sealed)
     return [
       drawState("Not graded", `${capitalize(result.message)}.`, "caution"),
       result.compiler && el("pre", { id: "compiler" }, ...drawTrace(result.compiler, workspace)),
@@ -178,8 +174,12 @@ export function drawResult({ result, timeout, late }, workspace, rules) {
   const { points_max, tests, groups, parts, compiler } = result;
   const points = deductPenalty({ ...result, late }, rules).points ?? 0;
   const penalty =
-    points < result.points && `This is late work: ${formatScore(result)}, with ${describePenalty(rules)}.`;
-  const label = chooseLabels(result);
+    points < (result.points ?? 0) &&
+    `This is late work: ${formatScore(result)}, with ${describePenalty(rules)}.`;
+  const label = sealed ? () => "" : chooseLabels(result);
+  const headline = sealed
+    ? "Results are sealed"
+    : formatScore({ points, points_max }) + (manual ? " for the tests" : "");
   const passed = tests.filter((test) => test.passed).length;
   const listed = listUnexplained(result);
   const blocked = tests.length - listed.length;
@@ -203,12 +203,16 @@ export function drawResult({ result, timeout, late }, workspace, rules) {
   return [
     el(
       "div",
-      { class: `score${points >= points_max ? " full" : ""}` },
-      el("h2", { id: "points" }, formatScore({ points, points_max })),
+      { class: `score${!sealed && points >= points_max ? " full" : ""}` },
+      el("h2", { id: "points" }, headline),
       tests.length && !nothingRan
-        ? el("span", { class: "muted" }, `${passed} of ${count(tests.length, "test")} passed`)
+        ? el(
+            "span",
+            { class: "muted" },
+            `${passed} of ${count(tests.length, sealed ? "visible test" : "test")} passed`,
+          )
         : "",
-      drawBar(points / (points_max || 1)),
+      sealed ? "" : drawBar(points / (points_max || 1)),
     ),
     ...remarks.map((text) => el("p", { class: "remark" }, ...drawText(capitalize(text)))),
     compiler && el("pre", { id: "compiler" }, ...drawTrace(compiler, workspace)),
@@ -238,9 +242,8 @@ export function drawAttempts({ attempts, grade, rules }, shown, open) {
   const items = attempts.toReversed().map((attempt) => {
     const { number, created, status, late, kept, returned, accepted, doubt } = attempt;
     const ungraded = doubt ? { open: "in doubt", correctable: "forbidden use" }[doubt] : "not graded";
-    const outcome = { pending: "waiting", ungraded, graded: formatShare(deductPenalty(attempt, rules)) }[
-      status
-    ];
+    const graded = attempt.sealed ? "sealed" : formatShare(deductPenalty(attempt, rules));
+    const outcome = { pending: "waiting", ungraded, graded }[status];
     const row = button(
       { class: "plain", "aria-current": number === shown && "true", "data-number": number },
       () => open(number),

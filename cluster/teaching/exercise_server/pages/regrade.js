@@ -24,7 +24,9 @@ function drawPreview(students, keepHigher, withCourses) {
   const same = effects.length - gains.length - losses.length - failures.length - rescaled;
   /** @param {(typeof effects)[0]} effect */
   const drawRow = ({ student, after, isOpen, change }) => {
-    const identity = [student.id, withCourses && student.course_name].filter(Boolean).join(", ");
+    const identity = [student.id, withCourses && student.course_name, after?.unmarked && "unmarked"]
+      .filter(Boolean)
+      .join(", ");
     const points = formatPoints(Math.abs(change));
     const problem = student.failure ? `Stays. ${capitalize(student.failure)}` : "In doubt until you decide";
     const outcome = isOpen

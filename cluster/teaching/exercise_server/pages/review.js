@@ -16,6 +16,7 @@
 // - Export includes all students, whatever the search and the filter. With semicolons as separators, numbers
 //   have decimal commas.
 // - Next follows the table's order and filter.
+// - The buttons that leave a student save the marks first. After any other way out, the marks wait unsaved.
 
 import { CodeViewer } from "./code-viewer.js";
 import { editExtension, editPoints } from "./corrections.js";
@@ -33,10 +34,12 @@ import {
   formatError,
   listDeadlines,
 } from "./grade-notes.js";
+import { ALL_MARKED } from "./gradebook.js";
 import { drawDelivery } from "./gradebook-columns.js";
 import { drawAttempts, drawResult, drawState } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
 import { exercisePath } from "./link-gateway.js";
+import { MarkSheet } from "./mark-sheet.js";
 import { splitter } from "./splitter.js";
 
 const VIEWS = { results: "Attempts", code: "Code", history: "History" };
@@ -49,12 +52,15 @@ const DRAFT_ROUTES = new Map([
 
 /** @param {StudentDetails} details */
 function drawStudent({ student, rules }) {
-  const { grade, adjustments, attempts_left: left } = student;
+  const { grade, provisional, adjustments, attempts_left: left } = student;
   /** @type {(text: string, own: unknown) => HTMLElement} */
   const markOwn = (text, own) => el("span", {}, text, " ", own ? drawTag("extension") : "");
+  const unmarked = provisional && `Unmarked; ${describeGrade(provisional)} so far`;
+  const missing = student.doubts ? "In doubt" : (unmarked ?? "None");
   const [[, deadline], late] = listDeadlines(rules);
   return drawFacts([
-    ["Grade", el("b", {}, grade ? describeGrade(grade) : student.doubts ? "In doubt" : "None")],
+    ["Grade", el("b", {}, grade ? describeGrade(grade) : missing)],
+    ["Results", student.sealed && "Sealed for this student"],
     ["Platform", drawDelivery(student)],
     ["Deadline", deadline && markOwn(String(deadline), adjustments.deadline === rules.deadline)],
     late,
@@ -63,6 +69,12 @@ function drawStudent({ student, rules }) {
     ["Access", student.revoked && "Revoked"],
   ]);
 }
+
+/** The sheet that is shown, and those with unsaved marks, by the paths of their attempts.
+ * @type {Map<string, MarkSheet>} */
+const sheets = new Map();
+
+export const hasUnsavedMarks = () => [...sheets.values()].some((sheet) => sheet.hasChanges);
 
 export class ReviewScreen {
   title = "";
@@ -79,15 +91,24 @@ export class ReviewScreen {
    * @type {number | undefined} */
   #shown;
   #drawn = "";
+  #shownCode = "";
   #requests = 0;
+  /** @type {MarkSheet | undefined} */
+  #sheet;
   #notice = new Notice();
   #name = el("h2", { tabindex: -1 });
   #position = el("span", { class: "muted" });
-  #previous = button({ "aria-label": "Previous student" }, () => this.#step(-1), "Previous");
-  #next = button({ "aria-label": "Next student" }, () => this.#step(1), "Next");
+  #previous = button(
+    { "aria-label": "Previous student" },
+    () => this.#saveAnd(() => this.#step(-1)),
+    "Previous",
+  );
+  #next = button({ "aria-label": "Next student" }, () => this.#saveAnd(() => this.#step(1)), "Next");
   #facts = el("dl", { id: "rules" });
   #corrections = el("div", { id: "corrections" });
   #warnings = el("div");
+  #advice = el("div", { id: "advice", role: "status" });
+  #desk = el("div", { id: "desk" }, this.#advice);
   #attempts = el("div", { id: "attempts" });
   #result = el("div", { id: "result" });
   #history = el("div", { id: "history" });
@@ -103,7 +124,7 @@ export class ReviewScreen {
     const toolbar = el(
       "div",
       { id: "toolbar" },
-      button({ class: "plain" }, back, icon("back"), "All students"),
+      button({ class: "plain" }, () => this.#saveAnd(back), icon("back"), "All students"),
       ...[this.#name, this.#position, this.#previous, this.#next],
     );
     const results = el("div", { id: "results" }, this.#attempts, this.#result);
@@ -120,9 +141,16 @@ export class ReviewScreen {
     ];
     // The editor finds its shadow root through its parent.
     page.root.append(this.#code);
-    const reveal = () => this.#code.offsetParent || this.#switchTo("code");
+    const reveal = () => this.#showCode();
     this.#viewer = new CodeViewer({ parent: this.#code, createEditor: page.createEditor, reveal });
-    this.#code.append(el("p", { class: "nothing" }, "There is no code to show."));
+    this.#code.append(el("p", { class: "nothing" }, "There is no code to show."), this.#desk);
+    this.#viewer.chooseLine = (line, writes) => this.#sheet?.box.begin(line, writes ? "" : undefined);
+    this.#code.addEventListener("keydown", (event) => {
+      if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.repeat) return;
+      event.preventDefault();
+      this.#finishMarking(Boolean(this.#details?.manual));
+    });
+    window.addEventListener("beforeunload", (event) => hasUnsavedMarks() && event.preventDefault());
     this.#code.remove();
     this.#switchTo("results");
   }
@@ -134,12 +162,15 @@ export class ReviewScreen {
     this.title = gradebook.title;
     this.#shown = this.#details = undefined;
     this.#drawn = "";
+    this.#closeSheet();
     this.#notice.clear();
   }
 
   /** @param {Place} previous */
   focus({ student }) {
-    if (!student || !this.parts[0].querySelector(":focus:enabled")) this.#name.focus();
+    if (student && this.parts[0].querySelector("button:focus:enabled")) return;
+    if (this.#details?.student.unmarked) this.#showCode();
+    if (!this.#sheet?.focus()) this.#name.focus();
   }
 
   async load() {
@@ -160,6 +191,11 @@ export class ReviewScreen {
     for (const one of this.#switches) one.setAttribute("aria-current", String(one.dataset.view === name));
   }
 
+  /** A wide screen always shows the code. */
+  #showCode() {
+    if (!this.#code.offsetParent) this.#switchTo("code");
+  }
+
   /** Return the table's rows, in their order and with its filter, and the student's index among them. */
   #locate() {
     const listed = this.#gradebook?.table.listed ?? [];
@@ -171,6 +207,98 @@ export class ReviewScreen {
     const { listed, index } = this.#locate();
     const row = listed[index + step];
     if (row) this.#page.go({ ...this.#place, student: row.number }, true);
+  }
+
+  /** Save the marks, and go on unless the marker has something to read. Meanwhile no key reaches the sheet.
+   * @param {() => unknown} proceed */
+  async #saveAnd(proceed) {
+    if (this.#desk.inert) return;
+    const place = this.#place;
+    const focused = this.#desk.querySelector(":focus");
+    this.#desk.inert = true;
+    try {
+      const isSaved = (await this.#sheet?.save()) ?? true;
+      if (place !== this.#place) return;
+      if (isSaved) return await proceed();
+      this.#showCode();
+      await this.#page.refresh();
+    } catch (error) {
+      this.#notice.show(formatError(error), { error: true });
+    } finally {
+      this.#desk.inert = false;
+      if (focused instanceof HTMLElement) focused.focus();
+    }
+  }
+
+  /** @param {boolean} goesOn */
+  #finishMarking(goesOn) {
+    this.#saveAnd(async () => {
+      if (goesOn && (await this.#gradebook?.openUnmarked(this.#place.student))) return;
+      await this.#page.refresh();
+      if (goesOn) this.#notice.show(ALL_MARKED);
+    });
+  }
+
+  #closeSheet() {
+    for (const [path, sheet] of sheets) if (!sheet.hasChanges) sheets.delete(path);
+    this.#sheet?.element.remove();
+    this.#sheet = undefined;
+    this.#advice.replaceChildren();
+  }
+
+  /** @type {(attempt: Attempt, details: StudentDetails) => void} */
+  #openSheet({ number, submission, marks }, { student, manual = {} }) {
+    const { gateway } = this.#page;
+    const path = exercisePath(
+      { exercise: this.#place.exercise },
+      `students/${student.number}/attempts/${number}`,
+    );
+    const sheet =
+      sheets.get(path) ??
+      new MarkSheet({
+        title: `Marks of ${student.name || student.id}`,
+        files: submission?.files ?? {},
+        maximums: manual,
+        viewer: this.#viewer,
+        call: (method, route, body) => gateway.call(method, path + route, body),
+        finish: (goesOn) => this.#finishMarking(goesOn),
+      });
+    if (sheet !== this.#sheet) {
+      this.#closeSheet();
+      this.#desk.append(sheet.element);
+      gateway.call("GET", exercisePath(this.#place, "comments")).then(
+        ({ comments }) => sheet.box.offer(comments),
+        () => {}, // a marker can do without the earlier comments
+      );
+    }
+    sheets.set(path, sheet);
+    this.#sheet = sheet;
+    this.#desk.hidden = this.#isArchived(student);
+    sheet.show(marks);
+    sheet.list.inert = this.#desk.hidden;
+    this.#advice.replaceChildren(...(Object.keys(manual).length ? this.#advise(student, number) : []));
+  }
+
+  /** Say so if the marks would not count, or if the marks that counted have given way to another attempt.
+   * @type {(student: Student, shown: number) => (HTMLElement | string)[]} */
+  #advise({ counted, marked_attempt: marked }, shown) {
+    if (counted && counted !== shown) {
+      const open = button({}, () => this.#open(counted), `Show attempt ${counted}`);
+      return [`Attempt ${counted} counts, so marks on this one give no points. `, open];
+    }
+    const sheet = this.#sheet;
+    const copy = () =>
+      this.#call("GET", `/attempts/${marked}`).then(
+        ({ marks }) => sheet?.fill(marks.points),
+        (error) => this.#notice.show(formatError(error), { error: true }),
+      );
+    const text = `Attempt ${marked} was marked, but attempt ${counted} counts now. `;
+    return marked ? [text, button({}, copy, "Copy its points")] : [];
+  }
+
+  /** @param {Student} student */
+  #isArchived({ course }) {
+    return Boolean(this.#gradebook?.exercise?.courses.some(({ id, archived }) => archived && id === course));
   }
 
   /** @param {StudentDetails} details */
@@ -205,12 +333,12 @@ export class ReviewScreen {
     if (this.#shown === PUNCTUAL_DRAFT && !details.punctual_draft) this.#shown = attempts.at(-1)?.number;
     const latest = student.unsubmitted ? DRAFT : undefined;
     const draft = details.punctual_draft ? PUNCTUAL_DRAFT : latest;
-    await this.#open(this.#shown ?? student.grade?.attempt ?? attempts.at(-1)?.number ?? draft);
+    await this.#open(this.#shown ?? student.counted ?? attempts.at(-1)?.number ?? draft);
   }
 
   /** @param {Student} student */
-  #drawCorrections({ course }) {
-    if (this.#gradebook?.exercise?.courses.some(({ id, archived }) => archived && id === course))
+  #drawCorrections(student) {
+    if (this.#isArchived(student))
       return [el("span", { class: "muted" }, "The course is archived, so its grades can't change.")];
     return [
       button({}, () => this.#edit("extension"), "Extension"),
@@ -221,16 +349,20 @@ export class ReviewScreen {
   /** @type {(...content: (HTMLElement | string)[]) => void} */
   #showWithoutCode(...content) {
     this.#viewer.element.hidden = true;
+    this.#closeSheet();
     this.#result.replaceChildren(...content);
   }
 
   /** @param {number | undefined} number */
   async #open(number) {
-    if (!this.#details) return;
-    const { student, rules, attempts, punctual_draft: punctual } = this.#details;
+    const details = this.#details;
+    if (!details) return;
+    const { student, rules, attempts, punctual_draft: punctual } = details;
     this.#shown = number;
-    const list = drawAttempts({ attempts, rules, grade: student.grade }, number, (other) =>
-      this.#open(other),
+    const list = drawAttempts(
+      { attempts, rules, grade: student.grade ?? student.provisional ?? null },
+      number,
+      (other) => this.#open(other),
     );
     if (punctual) {
       const open = () => this.#open(PUNCTUAL_DRAFT);
@@ -242,7 +374,7 @@ export class ReviewScreen {
     const draftRoute = DRAFT_ROUTES.get(number ?? 0);
     // A draft's warnings depend on the rules and the attempts.
     const summary = draftRoute ? this.#details : attempts.find((one) => one.number === number);
-    const wanted = JSON.stringify([student.number, number, summary, rules]);
+    const wanted = JSON.stringify([student.number, number, summary, rules, student.counted, student.marks]);
     if (wanted === this.#drawn) return;
     this.#drawn = wanted;
     if (!number)
@@ -254,7 +386,7 @@ export class ReviewScreen {
         this.#call("GET", `/attempts/${number}`),
         number > 1 ? this.#call("GET", `/attempts/${number - 1}`) : null,
       ]);
-      if (wanted === this.#drawn) this.#showAttempt(attempt, previous, rules);
+      if (wanted === this.#drawn) this.#showAttempt(attempt, previous, details);
     } catch (error) {
       if (wanted !== this.#drawn) return;
       this.#drawn = "";
@@ -272,6 +404,7 @@ export class ReviewScreen {
     ]);
     if (wanted !== this.#drawn) return;
     this.#viewer.element.hidden = false;
+    this.#closeSheet();
     this.#viewer.show({ submission: { files: draft.files, files_base64: {} } }, previous);
     this.#result.replaceChildren(...drawDraft(this.#page.root, draft, () => this.#accept(route, draft)));
   }
@@ -288,15 +421,20 @@ export class ReviewScreen {
     await this.#page.refresh();
   }
 
-  /** @type {(attempt: Attempt, previous: Attempt | null, rules: Rules) => void} */
-  #showAttempt(attempt, previous, rules) {
+  /** @type {(attempt: Attempt, previous: Attempt | null, details: StudentDetails) => void} */
+  #showAttempt(attempt, previous, details) {
     const { number, created, version, result } = attempt;
     this.#viewer.element.hidden = false;
-    this.#viewer.show(attempt, previous);
+    // Showing the same code again would lose the marker's place in it.
+    const code = `${this.#place.exercise} ${details.student.number} ${number}`;
+    if (code !== this.#shownCode || !this.#sheet) this.#viewer.show(attempt, previous);
+    this.#shownCode = code;
+    this.#openSheet(attempt, details);
     const head = `Attempt ${number} · ${formatDate(created, false)} · version ${version}`;
     this.#result.replaceChildren(
       el("div", { class: "attempt-head muted" }, head),
-      ...(result ? drawResult(attempt, this.#viewer, rules) : [drawState("Being graded", "", "busy")]),
+      ...(result ? drawResult(attempt, this.#viewer, details) : [drawState("Being graded", "", "busy")]),
+      this.#sheet?.list ?? "",
       result?.feedback
         ? el(
             "details",
@@ -310,13 +448,13 @@ export class ReviewScreen {
 
   /** @param {"extension" | "points"} kind */
   async #edit(kind) {
-    const [details, { root }] = [this.#details, this.#page];
+    const details = this.#details;
     if (!details) return;
     /** @type {import("./corrections.js").CallStudent} */
     const call = (method, body) => this.#call(method, "", body);
     this.#notice.clear();
     try {
-      const saved = await (kind === "extension" ? editExtension : editPoints)(root, details, call);
+      const saved = await (kind === "extension" ? editExtension : editPoints)(this.#page, details, call);
       if (!saved) return;
       await this.#page.refresh();
       this.#notice.show(`Saved for ${saved.student.name || saved.student.id}.`);

@@ -17,8 +17,11 @@ export const linkExercise = (exercise, credential) =>
   new URL(`exercises/${exercise.id}#${credential}`, findBase(exercise)).href;
 
 /** @type {(course: Course, student: CourseStudent) => string} */
-const linkCourse = (course, { credential }) =>
+export const linkCourse = (course, { credential }) =>
   new URL(`courses/${course.id}#${credential}`, findBase(course)).href;
+
+/** @type {(owner: Addressed, credential: string) => string} */
+export const linkTeacher = (owner, credential) => new URL(`teach#${credential}`, findBase(owner)).href;
 
 /** Warn if the links of a course or an exercise lead nowhere on a student's computer.
  * @param {Addressed} owner */

@@ -7,6 +7,7 @@ import { button, el, keepFocus } from "./dom.js";
 import { showForm } from "./form-dialog.js";
 import { drawTag, formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
+import { invite } from "./invitation.js";
 import { nameColumn, StudentTable } from "./student-table.js";
 
 /** The sum is rounded, so that no binary fraction shows.
@@ -102,15 +103,17 @@ export class TermScreen {
     const { course, students } = term;
     if (!owner) return [];
     const ids = term.exercises.map(({ id }) => id);
+    const invitation = button({}, () => invite(this.#page, { course: course.id }, course), "Invite");
     if (course.platform)
-      return ids.length ? [button({}, () => owner.offer(ids), "Offer to another course")] : [];
+      return [ids.length ? button({}, () => owner.offer(ids), "Offer to another course") : "", invitation];
     const links = students.length ? button({}, () => owner.showClassLinks(course), "Students' links") : "";
-    if (course.archived) return [links];
+    if (course.archived) return [links, invitation];
     return [
       owner.limits ? button({ class: "primary" }, () => owner.createExercise(), "New exercise") : "",
       button({}, () => owner.addExercise(term), "Add an exercise"),
       button({}, () => owner.addStudents(course), "Add students"),
       links,
+      invitation,
     ];
   }
 
@@ -150,6 +153,7 @@ export class TermScreen {
             open,
             draft,
             row.in_doubt?.includes(index) ? drawTag("in doubt", "caution") : "",
+            row.unmarked?.includes(index) ? drawTag("unmarked", "caution") : "",
             el("u", {}, text),
           ),
         ];
@@ -161,7 +165,7 @@ export class TermScreen {
         name: `Total of ${formatPoints(maximum)}`,
         kind: "number total",
         key: ({ total }) => total,
-        draw: ({ total, in_doubt }) => [in_doubt ? "–" : formatPoints(total)],
+        draw: ({ total, in_doubt, unmarked }) => [in_doubt || unmarked ? "–" : formatPoints(total)],
       },
       ...this.#exercises.map(describeColumn),
     ];

@@ -1,0 +1,120 @@
+// The fields in which a marker writes a comment on a line, or takes an earlier one.
+
+import { button, el } from "./dom.js";
+import { splitLines } from "./marks.js";
+
+const TEXT_MAX = 2000;
+const SUGGESTIONS_MAX = 4;
+
+export class CommentBox {
+  #viewer;
+  #files;
+  #add;
+  /** The texts of the exercise's comments, the most used first.
+   * @type {string[]} */
+  #earlier = [];
+  /** Those that contain the typed words.
+   * @type {string[]} */
+  #matches = [];
+  /** The file in which the line was chosen. The marker may look at another one while writing. */
+  #file = "";
+  #line = el("input", { id: "comment-line", type: "text", inputmode: "numeric", autocomplete: "off" });
+  #text = el("textarea", { id: "comment-text", rows: 1, maxlength: TEXT_MAX, placeholder: "Comment" });
+  #suggestions = el("div", { id: "suggestions", role: "group", "aria-label": "Earlier comments" });
+
+  /**
+   * @param {import("./code-viewer.js").CodeViewer} viewer
+   * @param {Record<string, string>} files
+   * @param {() => void} add is called when the marker has finished a comment
+   */
+  constructor(viewer, files, add) {
+    this.#viewer = viewer;
+    this.#files = files;
+    this.#add = add;
+    this.#text.setAttribute("aria-label", "Comment. The down arrow takes an earlier one");
+    const line = el("label", {}, "Line", this.#line);
+    this.element = el(
+      "div",
+      { id: "comment-box" },
+      line,
+      this.#text,
+      button({}, add, "Add"),
+      this.#suggestions,
+    );
+    this.#line.addEventListener("input", () => this.#showLine());
+    this.#line.addEventListener("keypress", (event) => {
+      if (event.key !== "Enter") return;
+      event.preventDefault();
+      this.#text.focus();
+    });
+    this.#text.addEventListener("input", () => this.#suggest());
+    this.#text.addEventListener("keydown", (event) => this.#press(event));
+  }
+
+  get hasText() {
+    return this.#text.value.trim() !== "";
+  }
+
+  /** @param {string[]} texts */
+  offer(texts) {
+    this.#earlier = [...new Set([...texts, ...this.#earlier])];
+    this.#suggest();
+  }
+
+  /** Choose a line of the file that is shown. With `text`, the marker begins to write.
+   * @type {(line: number, text?: string) => void} */
+  begin(line, text) {
+    this.#line.value = line ? String(line) : "";
+    this.#showLine();
+    if (text === undefined) return;
+    this.#text.value ||= text;
+    this.#text.focus();
+  }
+
+  /** Return the comment, and empty the fields. Throws if there is no such line.
+   * @returns {import("./marks.js").LineComment} */
+  take() {
+    const typed = this.#line.value.trim();
+    const file = typed ? this.#file : this.#viewer.fileName;
+    if (!Object.hasOwn(this.#files, file)) throw new Error("only a text file of this attempt takes comments");
+    const { length } = splitLines(this.#files[file]);
+    if (!/^\d*$/.test(typed) || Number(typed) > length)
+      throw new Error(`Line: ${file} has ${length} lines. Leave the field empty for the whole file`);
+    const text = this.#text.value.trim();
+    this.#text.value = "";
+    this.begin(0);
+    this.offer([text]);
+    return { file, line: Number(typed), text };
+  }
+
+  #showLine() {
+    this.#file = this.#viewer.fileName;
+    this.#viewer.highlight(Number(this.#line.value) || 0);
+  }
+
+  #suggest() {
+    const words = this.#text.value.toLowerCase().split(/\s+/);
+    this.#matches = this.#earlier.filter((text) => words.every((word) => text.toLowerCase().includes(word)));
+    /** @param {string} text */
+    const draw = (text) => {
+      const use = () => {
+        this.#text.value = text;
+        this.#add();
+      };
+      return button({ class: "tag", tabindex: -1, title: text }, use, text);
+    };
+    this.#suggestions.replaceChildren(...this.#matches.slice(0, SUGGESTIONS_MAX).map(draw));
+  }
+
+  /** @param {KeyboardEvent} event */
+  #press(event) {
+    if (event.isComposing || event.shiftKey || event.ctrlKey || event.metaKey) return;
+    const { value, selectionStart } = this.#text;
+    const matches = this.#matches;
+    if (event.key === "Enter") this.#add();
+    else if (event.key === "ArrowDown" && matches.length && selectionStart === value.length)
+      this.#text.value = matches[(matches.indexOf(value) + 1) % matches.length];
+    else return;
+    event.preventDefault();
+  }
+}

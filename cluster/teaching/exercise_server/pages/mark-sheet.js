@@ -1,0 +1,204 @@
+// The marks of one attempt while a marker works on them: points for its parts, and comments on its lines.
+//
+// The sheet keeps the marker's changes apart from the saved marks. If another marker was first, it takes their
+// marks as the saved ones and shows them, so that saving again replaces only what this marker has changed.
+
+import { CommentBox } from "./comment-box.js";
+import { recallAuthor } from "./corrections.js";
+import { button, el, iconButton } from "./dom.js";
+import { numberField } from "./forms.js";
+import { formatDate, formatError, formatPoints } from "./grade-notes.js";
+import { capitalize } from "./hints.js";
+import { drawLineComments } from "./marks.js";
+import { GatewayError } from "./student.js";
+
+/** @typedef {import("./marks.js").LineComment} LineComment */
+
+/** @param {LineComment} comment */
+const identify = ({ file, line, text }) => JSON.stringify([file, line, text]);
+
+export class MarkSheet {
+  /** The list of comments, which belongs beside the results. */
+  list = el("div");
+  /** @type {Marks | undefined} */
+  #saved;
+  /** The comments that the marker has added, and null for removed ones.
+   * @type {Map<string, LineComment | null>} */
+  #edits = new Map();
+  #files;
+  #viewer;
+  #call;
+  #fields;
+  #status = el("span", { class: "muted", role: "status" });
+  #error = el("p", { class: "bad", role: "alert" });
+
+  /**
+   * @param {object} parts
+   * @param {string} parts.title
+   * @param {Record<string, string>} parts.files
+   * @param {Record<string, number>} parts.maximums of the parts, by name
+   * @param {import("./code-viewer.js").CodeViewer} parts.viewer
+   * @param {(method: string, route: string, body?: object) => Promise<any>} parts.call below the attempt's path
+   * @param {(goesOn: boolean) => void} parts.finish saves, and perhaps goes to the next student
+   */
+  constructor({ title, files, maximums, viewer, call, finish }) {
+    this.#files = files;
+    this.#viewer = viewer;
+    this.#call = call;
+    this.box = new CommentBox(viewer, files, () => this.#report(() => this.#addComment()));
+    this.#fields = Object.entries(maximums).map(([name, max]) => ({
+      ...numberField(name, name, null, { min: 0, max, decimals: true }),
+      max,
+    }));
+    const labels = this.#fields.map(({ name, control, max }) =>
+      el("label", {}, el("b", {}, name), control, `of ${formatPoints(max)}`),
+    );
+    const hasParts = labels.length > 0;
+    const next = button(
+      { class: "primary", title: "Ctrl+Enter" },
+      () => finish(true),
+      "Save and next unmarked",
+    );
+    this.element = el(
+      "form",
+      { id: "marking", "aria-label": title },
+      hasParts ? el("div", { id: "part-points" }, ...labels) : "",
+      this.box.element,
+      this.#error,
+      el("div", {}, this.#status, el("button", {}, "Save"), hasParts ? next : ""),
+    );
+    this.element.addEventListener("input", () => this.#drawStatus());
+    this.element.addEventListener("submit", (event) => {
+      event.preventDefault();
+      finish(false);
+    });
+  }
+
+  get hasChanges() {
+    return this.#edits.size > 0 || this.box.hasText || this.#listChangedFields().length > 0;
+  }
+
+  /** Show the stored marks. Changes stay based on the marks that the marker has seen, so that a conflict shows.
+   * @param {Marks | undefined} marks */
+  show(marks) {
+    if (!this.hasChanges && (marks?.revision ?? 0) >= (this.#saved?.revision ?? 0)) this.#rebase(marks);
+    this.#draw();
+  }
+
+  /** Focus the first part without points, and return whether there is one. */
+  focus() {
+    const empty = this.#fields.find(({ control }) => !control.value);
+    empty?.control.focus();
+    return Boolean(empty);
+  }
+
+  /** @param {Marks["points"]} points */
+  fill(points) {
+    for (const { name, control } of this.#fields) control.value = String(points[name] ?? control.value);
+    this.#fields[0]?.control.focus();
+    this.#drawStatus();
+  }
+
+  /** Save any changes. Return false if the marker has something to read first. */
+  save() {
+    return this.#report(async () => {
+      this.#addComment();
+      if (!this.hasChanges) return;
+      const points = Object.fromEntries(this.#listChangedFields().map(({ name, read }) => [name, read()]));
+      const comments = this.#listComments().map(({ file, line, text }) => ({ file, line, text }));
+      const body = { revision: this.#saved?.revision ?? 0, points, comments, author: recallAuthor() };
+      /** @type {MarkedAttempt} */
+      const { marks, warnings } = await this.#call("PATCH", "/marks", body).catch((error) =>
+        this.#merge(error),
+      );
+      this.#edits.clear();
+      this.#saved = marks;
+      for (const { name, control } of this.#fields) control.value = this.#formatSaved(name);
+      this.#draw();
+      if (warnings.length) throw new Error(["Saved", ...warnings.map(capitalize)].join(". "));
+    });
+  }
+
+  /** @type {(refusal: unknown) => Promise<never>} */
+  async #merge(refusal) {
+    if (!(refusal instanceof GatewayError && refusal.status === 409)) throw refusal;
+    /** @type {Attempt} */
+    const { marks } = await this.#call("GET", "");
+    if (!marks || marks.revision === this.#saved?.revision) throw refusal;
+    this.#rebase(marks);
+    this.#draw();
+    const points = this.#fields.map(({ name }) => `${name} ${this.#formatSaved(name) || "unmarked"}`);
+    const theirs = `${marks.author || "someone else"} was first${points.length ? `, with ${points.join(", ")}` : ""}`;
+    throw new Error(`Not saved: ${theirs}. Their comments stay. Save again to store your changes too`);
+  }
+
+  /** @type {(action: () => unknown) => Promise<boolean>} */
+  async #report(action) {
+    this.#error.textContent = "";
+    try {
+      await action();
+    } catch (error) {
+      this.#error.textContent = formatError(error);
+    }
+    return !this.#error.textContent;
+  }
+
+  /** @param {Marks | undefined} marks */
+  #rebase(marks) {
+    const changed = this.#listChangedFields();
+    this.#saved = marks;
+    for (const field of this.#fields)
+      if (!changed.includes(field)) field.control.value = this.#formatSaved(field.name);
+  }
+
+  /** @param {string} part */
+  #formatSaved(part) {
+    return String(new Map(Object.entries(this.#saved?.points ?? {})).get(part) ?? "");
+  }
+
+  #listChangedFields() {
+    return this.#fields.filter(({ name, control }) => control.value !== this.#formatSaved(name));
+  }
+
+  #listComments() {
+    const saved = new Map(this.#saved?.comments.map((comment) => [identify(comment), comment]));
+    return [...new Map([...saved, ...this.#edits]).values()].filter((comment) => comment !== null);
+  }
+
+  #addComment() {
+    if (!this.box.hasText) return;
+    const comment = this.box.take();
+    this.#edits.set(identify(comment), comment);
+    this.#draw();
+  }
+
+  /** Take a comment out of the list, and put its line and `text` into the fields.
+   * @type {(comment: LineComment, text: string) => void} */
+  #withdraw(comment, text) {
+    this.#report(() => {
+      this.#addComment();
+      this.#edits.set(identify(comment), null);
+      this.#viewer.goTo({ name: comment.file }, comment.line || 1);
+      this.box.begin(comment.line, text);
+      this.#draw();
+    });
+  }
+
+  #draw() {
+    const comments = this.#listComments();
+    const list = drawLineComments(comments, this.#files, this.#viewer, (comment) => [
+      iconButton("rename", "Edit this comment", () => this.#withdraw(comment, comment.text)),
+      iconButton("remove", "Remove this comment", () => this.#withdraw(comment, "")),
+    ]);
+    this.list.replaceChildren(comments.length ? list : "");
+    if (this.element.parentNode) this.#viewer.annotate(comments);
+    this.#drawStatus();
+  }
+
+  #drawStatus() {
+    const saved = this.#saved;
+    const origin = saved && `Saved ${saved.author && `by ${saved.author}, `}${formatDate(saved.time, false)}`;
+    const status = this.hasChanges ? "Not saved" : (origin ?? "");
+    if (this.#status.textContent !== status) this.#status.textContent = status;
+  }
+}
