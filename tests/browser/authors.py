@@ -44,6 +44,9 @@ class AuthorPage(TeacherPage):
         self.click(part)
         self.wait_for("#author-edit [aria-current=true]", part)
 
+    def wait_until_saved(self) -> None:
+        self.wait_for("#draft-state", "Draft saved")
+
     def check(self) -> str:
         """Return the heading and the summary of the check's result."""
         self.click("Check")

@@ -11,10 +11,12 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
+from cluster.api.authoring import Folder
 from cluster.api.exercises import RulesAsked
 from cluster.client import Client
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.teaching.scoring.published.kept_files import keep_folder
 from cluster.teaching.scoring.templates import read_template
 from frontend import bundle
 from tests.browser.accessibility import Listener, list_barriers
@@ -227,6 +229,7 @@ def test_edits_survive_a_reload_and_leave_the_other_files_unchanged(browser, url
     page.select("Solution")
     page.paste("public class Letters {}")
     page.until(lambda: page.tabs() == ["Letters.java"], "the file follows its class")
+    page.wait_until_saved()
     browser.refresh()
     page.click("Files")
     page.click("Download")
@@ -248,20 +251,146 @@ def test_second_editor_is_told_of_the_first_ones_version(browser, url, tmp_path)
     version = client.prepare_exercise(folder)[0]
     client.exercises.publish(name, version)
     page = AuthorPage.start(browser, url)
-    page.script("history.replaceState({edit: arguments[0]}, '')", client.exercises.find(name).id)
+    page.script("history.replaceState({scope: '', edit: arguments[0]}, '')", client.exercises.find(name).id)
     browser.refresh()
     page.wait_for(".sheet", "published without its files")
     page.get("#folder-input").send_keys(str(folder))
     page.get("#statement")
     (tmp_path / "other.zip").write_bytes(zip_bytes(read_template("output")))
-    client.exercises.publish(name, client.prepare_exercise(tmp_path / "other.zip")[0])
+    other = client.prepare_exercise(tmp_path / "other.zip")[0]
+    client.exercises.publish(name, keep_folder(other, Folder.of("other", read_template("output"))))
     page.click("Publish")
     page.wait_for("#refusal", "Somebody else has changed this exercise")
     assert (list_barriers(page), client.exercises.find(name).version) == ([], 2)
+    page.click("Compare")
+    page.wait_for("#comparison select", "Sum.java")
+    page.click("Close")
     page.click("Publish mine anyway")
+    page.click("Cancel")
+    page.click("Publish")
+    page.click("Publish mine anyway")  # so Cancel has left the guard on
+    page.type("#field-name", f"{name}-2")
     page.click("Publish now")
     page.wait_for("dialog h2", "is published")
-    assert client.exercises.find(name).version == 3
+    assert (client.exercises.find(name), client.exercises.find(f"{name}-2").version) == (None, 3)
+
+
+LOSE_RESPONSE = """const send = window.fetch;
+    window.fetch = async (url, options) => {
+        const response = await send(url, options);
+        if (!String(url).endsWith('publications') || options.body.includes('dry_run')) return response;
+        window.fetch = send;
+        throw new TypeError('lost');
+    }"""
+
+
+@pytest.mark.lengthy
+def test_work_outlasts_a_lost_response_another_tab_and_its_exercise(browser, url, tmp_path):
+    name, teacher = make_unique_name(), Client(url.rstrip("/")).exercises
+    files = read_template("output")
+    page = open_zip(browser, url, tmp_path, files | {"assignment.yml": f"name: {name}".encode()})
+    page.script(LOSE_RESPONSE)
+    page.click("Publish")
+    assert page.value("#field-name") == name
+    page.click("Publish now")
+    page.wait_for("dialog", "can't be reached")
+    page.click("Publish now")
+    page.wait_for("dialog h2", "is published")
+    page.click("Close")
+    exercise = teacher.find(name).id
+    with page.follow():
+        other = AuthorPage.start(browser, url)
+        other.script("history.replaceState({scope: '', edit: arguments[0]}, '')", exercise)
+        browser.refresh()
+        other.type("#exercise-title", f"Theirs {name}")
+        other.wait_until_saved()
+    page.type("#exercise-title", f"Mine {name}")
+    page.wait_for("#statement h1, #statement h2", f"Mine {name}")  # the heading follows the title
+    page.wait_for("#draft-state", "second draft")
+    assert name not in page.script("return JSON.stringify([{...sessionStorage}, {...localStorage}])")
+    teacher.delete(exercise)
+
+    page = AuthorPage.start(browser, url)
+    page.click("New exercise")
+    page.get("#templates")
+    page.click("Start page")
+    page.click(f"Discard Theirs {name}")
+    page.get("dialog .primary").click()
+    page.until(lambda: f"Theirs {name}" not in page.text("#exercise-list"), "the draft is gone")
+    page.click(f"Mine {name}")
+    page.publish(name)
+    assert teacher.find(name).title == f"Mine {name}"
+    page.click("Close")
+    page.click("Start page")
+    page.wait_for("#exercise-list", f"Mine {name}")
+    assert page.text("#exercise-list").count(f"Mine {name}") == 1
+
+
+PROJECT = {
+    "README.md": b"# Twice",
+    "pom.xml": b"<project></project>",
+    "src/main/java/bank/Twice.java": b"""package bank;
+        public class Twice { public static int of(int n) { return 2 * n; } }""",
+    "src/test/java/bank/TwiceTest.java": b"""package bank;
+        class TwiceTest { @org.junit.jupiter.api.Test void four() { assert Twice.of(Numbers.TWO) == 4; } }""",
+}
+CALLS = b"hidden: ['call [2-9]*']\npoints:\n  '*': 2\ncalls: [bank.Twice.of(1), bank.Twice.of(2)]\n"
+
+
+@pytest.mark.lengthy
+def test_starter_code_that_is_renamed_into_solution_becomes_the_solution(browser, url, tmp_path):
+    page = open_zip(browser, url, tmp_path, PROJECT)
+    page.select("Starter code")
+    page.click("Rename file")
+    page.type("dialog input", "solution/Twice.java")
+    page.press(Keys.ENTER)
+    page.wait_for("#folder-code .nothing", "There is no file")
+    page.select("Solution")
+    assert page.tabs() == ["Twice.java"]
+
+
+@pytest.mark.lengthy
+def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, tmp_path):
+    name = make_unique_name()
+    page = open_zip(browser, url, tmp_path, PROJECT | {"assignment.yml": CALLS})
+    page.select("Other files")  # without a solution, calls make it no assignment
+    page.until(lambda: [tab for tab in page.all("#tabs [role=tab]") if "Twice.java" in tab.text], "a tab")[
+        0
+    ].click()
+    page.click("Use as the solution")
+    page.click("Keep a copy")
+    page.select("Starter code")
+    page.paste("package bank; public class Twice { public static int of(int n) { return 0; } }")
+    page.select("JUnit tests")
+    page.click("New file")
+    page.press("Numbers", Keys.ENTER)
+    page.until(lambda: "Numbers.java" in page.tabs(), "the helper is there")
+    page.paste("package bank; class Numbers { static final int TWO = 2; }")
+    page.select("Inputs and calls")
+    assert [box.is_selected() for box in page.all("#calls [type=checkbox]")] == [False, True]
+    page.click("Add a call")
+    assert "The row “call 3” under Inputs and calls is empty" in page.check()
+    page.click("Remove call 3")
+    assert "3 tests, 1 hidden, 6 points" in page.check()
+    page.select("Points and time")
+    page.type("#field-points-0", "2,5")
+    page.type("#field-cpu_s", "soon")
+    assert page.check().startswith("Not ready to publishtask/assignment.yml")
+    page.type("#field-cpu_s", "3")
+    page.click("Add a part")
+    page.press("Design", Keys.TAB, "4")
+    assert list_barriers(page) == []
+    assert "Ready to publish" in page.check()
+    assert ("3 runs of 3 s" in page.text("#check-report"), page.texts("#public-files summary")) == (
+        True,
+        ["bank/Twice.java "],
+    )
+    page.publish(name)
+    exercise = Client(url.rstrip("/")).exercises.find(name)
+    assert (exercise.points_max, exercise.manual) == (10.5, {"Design": 4})
+    browser.refresh()
+    page.select("JUnit tests")
+    assert sorted(page.tabs()) == ["Numbers.java", "TwiceTest.java"]
 
 
 @pytest.mark.lengthy

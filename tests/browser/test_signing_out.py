@@ -62,7 +62,8 @@ def open_course(browser, group):
 def begin_exercise(page):
     page.begin("Input and output")
     page.wait_for("#statement", TITLE)
-    assert TITLE in read_storage(page.chrome)
+    page.wait_until_saved()
+    assert TITLE not in read_storage(page.chrome)
 
 
 def enter_token(page, name):
@@ -177,7 +178,7 @@ def test_a_teachers_link_ends_in_all_tabs(browser, group):
 
 
 @pytest.mark.lengthy
-def test_an_unpublished_exercise_belongs_to_its_token_until_the_teacher_signs_out(browser, school):
+def test_an_unpublished_exercise_belongs_to_its_token_and_outlasts_a_sign_out(browser, school):
     page, document = AuthorPage.start(browser, school, TOKENS["ann"]), View(browser)
     begin_exercise(page)
     browser.get(f"{school}teach#jc_revoked")
@@ -186,8 +187,13 @@ def test_an_unpublished_exercise_belongs_to_its_token_until_the_teacher_signs_ou
     page.wait_for("#exercise-list", "No exercise yet")
     browser.get(f"{school}teach#{TOKENS['ann']}")
     page.wait_for("#exercise-list", "Continue to edit")
+    page.click(TITLE)
+    page.get("#statement")
+    page.script("window.fetch = () => Promise.reject(new TypeError('offline'))")
+    page.type("#exercise-title", "Unsaved")
+    page.wait_for("#draft-state", "Not saved")
     document.click("Sign out")
-    document.wait_for("dialog", "not published")
+    document.wait_for("dialog", "has not saved")
     assert list_barriers(page) == []
     document.click("Sign out anyway")
     wait_until_signed_out(browser)
@@ -196,20 +202,31 @@ def test_an_unpublished_exercise_belongs_to_its_token_until_the_teacher_signs_ou
     browser.back()
     browser.refresh()
     enter_token(page, "ann")
+    page.click(f"Discard {TITLE}")
+    page.get("dialog .primary").click()
     page.wait_for("#exercise-list", "No exercise yet")
+
+
+STORED_BY_0_10_0 = {
+    "origin": None,
+    "folderName": "exercise",
+    "files": [{"name": "README.md", "text": "# Left in a tab", "part": "statement"}],
+    "settingsFile": "assignment.yml",
+    "values": {"title": "Left in a tab"},
+    "changes": {"title": "Left in a tab"},
+    "parsed": "",
+    "heading": "Left in a tab",
+}
 
 
 @pytest.mark.lengthy
 @pytest.mark.parametrize("has_token", [True, False], ids=["beside a token", "alone"])
-def test_an_unpublished_exercise_without_an_owner_is_not_given_to_the_next_token(browser, school, has_token):
+def test_an_unpublished_exercise_of_the_last_release_moves_to_its_own_tenant(browser, school, has_token):
     page = AuthorPage.start(browser, school, TOKENS["ann"])
-    begin_exercise(page)
     browser.get(f"{school}livez")
-    script = """const key = Object.keys(sessionStorage).find(key => key.endsWith(':folder:new'));
-        sessionStorage[`javacluster:folder:${arguments[0]}:new`] = sessionStorage[key];
-        sessionStorage.removeItem(key);
+    script = """sessionStorage[`javacluster:folder:${arguments[0]}:new`] = arguments[2];
         if (!arguments[1]) sessionStorage.removeItem(`javacluster:token:${arguments[0]}`)"""
-    browser.execute_script(script, school, has_token)
+    browser.execute_script(script, school, has_token, json.dumps(STORED_BY_0_10_0))
     for name, answer, text in (
         ("bo", "Cancel", "No exercise yet"),
         ("ann", "It is mine", "Continue to edit"),
@@ -218,6 +235,13 @@ def test_an_unpublished_exercise_without_an_owner_is_not_given_to_the_next_token
         if not has_token:
             View(browser).click(answer)
         page.wait_for("#exercise-list", text)
+    assert "Left in a tab" not in read_storage(browser)
+    page.click("Left in a tab")
+    page.wait_for("#statement", "Left in a tab")
+    page.click("Files")
+    page.click("Discard the changes")
+    page.get("dialog .primary").click()
+    page.get("#templates")
 
 
 @pytest.mark.lengthy

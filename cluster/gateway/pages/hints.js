@@ -22,7 +22,8 @@ const REMEDIES = {
 };
 
 /** @param {string} text */
-export const capitalize = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalize = (text) =>
+  /^[\w/-]+\.\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param {Hint} hint */
 export const preventsStart = ({ code }) => NOT_STARTED.includes(code);

@@ -168,7 +168,7 @@ class _Editor:
         if value and isinstance(value, dict) and _is_block(node, yaml.MappingNode):
             first = node.value[0][0]
             if key or first.value in value:  # in a list, the first key shares its line with the dash
-                yield from self._change_mapping(node, value)
+                yield from self._change_mapping(node, value, is_ordered=bool(key))
                 return
         if value and isinstance(value, list) and _is_block(node, yaml.SequenceNode):
             yield from self._change_sequence(node, value)
@@ -181,7 +181,10 @@ class _Editor:
             space = " " if start == node.end_mark.index else ""
             yield _Edit(start, self._find_end(node), space + _spell(value))
 
-    def _change_mapping(self, node: yaml.Node, wanted: Mapping[str, Any]) -> Iterator[_Edit]:
+    def _change_mapping(
+        self, node: yaml.Node, wanted: Mapping[str, Any], *, is_ordered: bool = False
+    ) -> Iterator[_Edit]:
+        """If it `is_ordered`, as `points` is, a new key keeps its place in `wanted`. Else it is last."""
         entries = {str(key.value): (key, value) for key, value in node.value}
         for key, value in node.value:
             if str(key.value) not in wanted:
@@ -189,8 +192,15 @@ class _Editor:
         for name, (key, value) in entries.items():
             if name in wanted:
                 yield from self._change(value, wanted[name], key)
-        added = [line for key in wanted if key not in entries for line in _spell_entry(key, wanted[key])]
-        yield self._insert(self._find_next_line(node), node.value[0][0].start_mark.column, added)
+        indent = node.value[0][0].start_mark.column
+        added: list[str] = []
+        for name, each in wanted.items():
+            if name not in entries:
+                added += _spell_entry(name, each)
+            elif is_ordered and added:
+                yield self._insert(self._find_line(entries[name][0].start_mark.index), indent, added)
+                added = []
+        yield self._insert(self._find_next_line(node), indent, added)
 
     def _change_sequence(self, node: yaml.Node, wanted: list[Any]) -> Iterator[_Edit]:
         items = node.value

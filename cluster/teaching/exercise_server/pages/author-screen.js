@@ -1,32 +1,41 @@
 // The screen that makes or corrects an exercise. It is a view of a folder: the gateway applies all rules.
 
 import { drawRemarks, drawReport, mentionWarnings, summarizeReport } from "./check-report.js";
+import { Comparison } from "./comparison.js";
 import { confirm, menu, Notice } from "./dialogs.js";
 import { button, download, el, icon } from "./dom.js";
 import { askDoubts } from "./doubts.js";
 import { FolderCode } from "./folder-code.js";
+import { FolderPoints } from "./folder-points.js";
+import { Conflict, FolderPublisher } from "./folder-publisher.js";
 import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
-import { bytesOf } from "./project.js";
+import { bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
 import { drawStatement } from "./statement.js";
 import { GatewayError } from "./student.js";
-import { listRows, setNames, TestRows } from "./test-rows.js";
+import { findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
 import { count } from "./text.js";
-import { concernsField, FieldRefusal } from "./token-gateway.js";
+import { FieldRefusal } from "./token-gateway.js";
 
-/** @typedef {import("./folder-draft.js").Part} Part */
+/** @typedef {import("./folder-draft.js").Part | "points"} Tab */
+/** The last check. `edits` is the draft's count when it was sent.
+ * @typedef {{kind: "none" | "running"} | {kind: "passed", result: PublishedFolder, edits: number}
+ *   | {kind: "failed", error: unknown}} Check */
+/** All that the screen shows besides the draft. `tests` are those of the last check that has passed.
+ * @typedef {{tab: Tab, side: string, check: Check, tests: CheckReport["tests"]}} View */
 
 const PREVIEW_DELAY_MS = 300;
 
-/** @type {Record<Part, [string, string]>} */
-const PARTS = {
+/** @type {Record<Tab, [string, string]>} */
+const TABS = {
   statement: ["Statement", "The task, in Markdown. Its first heading is the title."],
   solution: ["Solution", "Students never see it. It must pass all tests."],
   starter: ["Starter code", "Students begin with it. Check lists the files that they get."],
   rows: ["Inputs and calls", "Of a hidden test, students see only the name and the verdict."],
   junit: ["JUnit tests", "Each method with @Test is a test. Students do not get these files."],
-  other: ["Other files", "assignment.yml sets points, limits and more."],
+  points: ["Points and time", "An empty field has the value that it shows in grey."],
+  other: ["Other files", "Data, images, and assignment.yml with all settings."],
 };
 
 /** @type {(tabs: HTMLElement, name: string) => void} */
@@ -35,21 +44,39 @@ function markTab(tabs, name) {
     tab.setAttribute("aria-current", String(tab.name === name));
 }
 
+/** @param {import("./folder-draft.js").FolderDraft} draft */
+function describeSaving({ isUnfinished, saver }) {
+  if (!isUnfinished) return "Published";
+  if (saver.failure) return `Not saved. ${saver.failure}`;
+  if (!saver.isSaved) return "Saving…";
+  return saver.isCopy
+    ? "Saved as a second draft: the first was changed elsewhere"
+    : "Draft saved, not published";
+}
+
+/** `#render` derives the screen from the draft and `#view`. Only the editors keep text of their own. */
 export class AuthorScreen {
   busy = false;
   #owner;
   #draft;
+  #publisher;
   #code;
   #rows;
-  /** @type {Part} */
-  #part = "statement";
+  #points;
+  /** @type {View} */
+  #view = { tab: "statement", side: "preview", check: { kind: "none" }, tests: [] };
+  /** What was drawn last. Drawing it again would lose the focus, and the chosen answers.
+   * @type {{key: string, check?: Check}} */
+  #drawn;
   #isWorking = false;
   #isLoaded = false;
+  #isDiscarded = false;
   #previewTimer = 0;
-  #previews = 0;
-  /** The last successful check, with its request as JSON.
-   * @type {{request: string, result: PublishedFolder} | null} */
-  #checked = null;
+  #previewing = Promise.resolve();
+  /** @type {{request: string, preview: StatementPreview} | undefined} */
+  #rendered;
+  /** @type {Comparison | undefined} */
+  #comparison;
   #notice = new Notice();
   #title = el("input", { id: "exercise-title", type: "text", maxlength: 200, autocomplete: "off" });
   #state = el("span", { id: "draft-state", class: "muted" });
@@ -64,6 +91,7 @@ export class AuthorScreen {
     placeholder: "Names, with commas",
   });
   #hiddenField = el("label", { id: "hidden-tests" }, "Hidden tests", this.#hiddenTests);
+  #toSolution = button({ id: "use-as-solution" }, () => this.#code.useAsSolution(), "Use as the solution");
   #sideTabs = el("nav", { class: "parts", "aria-label": "Preview and check" });
   #preview = el("div", {
     id: "statement-preview",
@@ -91,6 +119,9 @@ export class AuthorScreen {
     this.#draft = draft;
     this.#code = new FolderCode(owner.page, draft, this.#notice);
     this.#rows = new TestRows(draft);
+    this.#points = new FolderPoints(draft);
+    this.#publisher = new FolderPublisher(owner.gateway, draft);
+    this.#drawn = { key: draft.key };
     const toolbar = el(
       "div",
       { id: "toolbar", class: "author" },
@@ -103,12 +134,12 @@ export class AuthorScreen {
       button({}, () => this.#work(() => this.#check()), icon("test"), "Check"),
       button({ class: "primary" }, () => this.#work(() => this.#publish()), icon("submit"), "Publish"),
     );
-    for (const part of /** @type {Part[]} */ (Object.keys(PARTS)))
-      this.#tabs.append(button({ name: part }, () => this.#select(part), PARTS[part][0]));
+    for (const tab of /** @type {Tab[]} */ (Object.keys(TABS)))
+      this.#tabs.append(button({ name: tab }, () => this.#select(tab), TABS[tab][0]));
     for (const [name, label] of Object.entries({ preview: "Preview", report: "Result of the check" }))
-      this.#sideTabs.append(button({ name }, () => this.#showSide(name), label));
-    const hint = el("div", { id: "part-hint" }, this.#hint, this.#hiddenField);
-    const editors = [this.#markdown, this.#rows.element, this.#code.element];
+      this.#sideTabs.append(button({ name }, () => this.#update({ side: name }), label));
+    const hint = el("div", { id: "part-hint" }, this.#hint, this.#toSolution, this.#hiddenField);
+    const editors = [this.#markdown, this.#rows.element, this.#points.element, this.#code.element];
     const panes = el(
       "div",
       { id: "author" },
@@ -117,11 +148,8 @@ export class AuthorScreen {
     );
     this.parts = [toolbar, this.#notice.element, panes];
     this.#connectFields();
-    this.#showPart("statement");
-    const text = "Check runs your solution. It shows the expected outputs, and what students get.";
-    this.#report.append(drawState("Not checked yet", text, ""));
-    if (errors.length) this.#showRefusal(errors.join("\n"));
-    else this.#showSide("preview");
+    const error = errors.join("\n");
+    this.#update(error ? { side: "report", check: { kind: "failed", error: new Error(error) } } : {});
   }
 
   get title() {
@@ -132,10 +160,10 @@ export class AuthorScreen {
   async load() {
     if (!this.#isLoaded) {
       this.#isLoaded = true;
-      await this.#settle().catch((error) => this.#notice.show(formatError(error), { error: true }));
-      this.#showState();
+      await this.#settle().catch((error) => this.#showError(error));
+      this.#render();
     }
-    const answers = this.#owner.answers.get(this.#draft.key)?.splice(0);
+    const answers = this.#owner.answers.get(this.#draft.state.origin?.id ?? "")?.splice(0);
     if (answers?.length) this.#work(() => this.#answer(answers));
   }
 
@@ -145,95 +173,176 @@ export class AuthorScreen {
 
   #connectFields() {
     const draft = this.#draft;
-    draft.addEventListener("change", () => {
-      this.#showState();
-      if (this.#checked) this.#report.prepend(this.#outdated);
-    });
-    this.#title.addEventListener("input", () => draft.set("title", this.#title.value.trim() || null));
-    this.#markdown.value = draft.list("statement")[0]?.text ?? "";
-    // A statement that is not UTF-8 stays as it is.
-    this.#markdown.disabled = !draft.list("statement").length && Boolean(draft.find("README.md"));
-    this.#markdown.addEventListener("input", () => {
-      draft.write(draft.list("statement")[0]?.name ?? "README.md", this.#markdown.value, "statement");
+    const schedulePreview = () => {
       clearTimeout(this.#previewTimer);
       const preview = () =>
         this.#drawPreview().catch((error) => this.#preview.prepend(...drawRemarks([formatError(error)])));
       this.#previewTimer = setTimeout(preview, PREVIEW_DELAY_MS);
-      this.#showSide("preview");
+    };
+    draft.addEventListener("change", () => this.#render());
+    this.#title.addEventListener("input", () => {
+      draft.setTitle(this.#title.value.trim());
+      schedulePreview();
+    });
+    // A statement that is not UTF-8 stays as it is.
+    this.#markdown.disabled = !draft.list("statement").length && Boolean(draft.find("README.md"));
+    this.#markdown.addEventListener("input", () => {
+      draft.markdown = this.#markdown.value;
+      schedulePreview();
+      this.#update({ side: "preview" });
     });
     this.#hiddenTests.addEventListener("input", () => {
       const rows = listRows(draft);
       const ofRows = draft.listNames("hidden").filter((name) => rows.includes(name));
       const entered = this.#hiddenTests.value.split(/,(?![^(]*\))/).map((name) => name.trim());
       setNames(draft, "hidden", [...new Set([...ofRows, ...entered.filter(Boolean)])]);
+      if (this.#view.tab === "rows") this.#rows.show();
     });
   }
 
-  #showState() {
-    const { isUnfinished, isStored, state, title } = this.#draft;
-    if (!this.#title.matches(":focus")) this.#title.value = title;
-    this.#title.placeholder = state.folderName;
-    this.#trial.hidden = !state.origin;
-    const unfinished = isStored ? "Not published; kept in this tab" : "Not published, and lost on a reload";
-    this.#state.textContent = isUnfinished ? unfinished : "Published";
-    this.#state.className = isUnfinished && !isStored ? "warn" : "muted";
+  /** @param {Partial<View>} changes */
+  #update(changes) {
+    this.#view = { ...this.#view, ...changes };
+    this.#render();
   }
 
-  /** @param {string} text */
-  #announce(text) {
-    this.#report.dispatchEvent(new CustomEvent("announce", { detail: text, bubbles: true }));
+  #render() {
+    const draft = this.#draft;
+    const { tab, side, check } = this.#view;
+    const rows = listRows(draft);
+    const hidden = draft.listNames("hidden").filter((name) => !rows.includes(name));
+    /** @type {[HTMLInputElement | HTMLTextAreaElement, string][]} */
+    const fields = [
+      [this.#title, draft.title],
+      [this.#markdown, draft.markdown],
+      [this.#hiddenTests, hidden.join(", ")],
+    ];
+    for (const [field, text] of fields)
+      if (!field.matches(":focus") && field.value !== text) field.value = text;
+    this.#title.placeholder = draft.state.folderName;
+    this.#trial.hidden = !draft.state.origin;
+    this.#state.textContent = describeSaving(draft);
+    this.#state.className = draft.saver.failure || draft.saver.isCopy ? "warn" : "muted";
+
+    markTab(this.#tabs, tab);
+    this.#hint.textContent = TABS[tab][1];
+    this.#markdown.hidden = tab !== "statement";
+    this.#rows.element.hidden = tab !== "rows";
+    this.#points.element.hidden = tab !== "points";
+    this.#code.element.hidden = ["statement", "rows", "points"].includes(tab);
+    this.#code.element.dataset.part = tab;
+    this.#hiddenField.hidden = tab !== "junit" && tab !== "rows";
+    const hasSources = (tab === "starter" || tab === "other") && draft.list(tab).some(isSource);
+    this.#toSolution.hidden = !hasSources;
+
+    markTab(this.#sideTabs, side);
+    this.#preview.hidden = side !== "preview";
+    this.#report.hidden = side !== "report";
+    this.#outdated.hidden = check.kind !== "passed" || check.edits === draft.edits;
+    if (check !== this.#drawn.check) this.#report.replaceChildren(this.#outdated, ...this.#drawCheck(check));
+    // A reload must open this draft, also after it has got another key.
+    if (draft.key !== this.#drawn.key && history.state?.edit === this.#drawn.key)
+      history.replaceState({ ...history.state, edit: draft.key }, "");
+    this.#drawn = { key: draft.key, check };
+  }
+
+  /** @param {Check} check */
+  #drawCheck(check) {
+    if (check.kind === "passed") return drawReport(check.result);
+    if (check.kind === "running")
+      return [drawState("Checking", "Your solution runs with all tests.", "busy")];
+    const text = "Check runs your solution. It shows the expected outputs, and what students get.";
+    return [
+      check.kind === "failed" ? this.#drawRefusal(check.error) : drawState("Not checked yet", text, ""),
+    ];
+  }
+
+  /** @param {unknown} error */
+  #drawRefusal(error) {
+    /** @type {(title: string, ...content: HTMLElement[]) => HTMLElement} */
+    const draw = (title, ...content) =>
+      el("div", { id: "refusal" }, el("h2", { class: "bad" }, title), ...content);
+    if (error instanceof FieldRefusal && error.doubts.length) {
+      const { fields, read } = askDoubts(error.doubts);
+      const apply = () => this.#work(() => this.#answer(read()));
+      const action = button({ class: "primary" }, apply, "Apply and check again");
+      return draw(`Decide ${count(error.doubts.length, "doubt")} before you publish`, ...fields, action);
+    }
+    const text = el("pre", {}, formatError(error));
+    if (!(error instanceof Conflict)) return draw("Not ready to publish", text);
+    /** These leave the conflict as it is.
+     * @type {(label: string, action: () => Promise<unknown>) => HTMLElement} */
+    const drawStep = (label, action) =>
+      button({}, () => action().catch((each) => this.#showError(each)), label);
+    const actions = el(
+      "p",
+      { class: "choices" },
+      drawStep("Compare", () => this.#compare()),
+      drawStep("Download mine", () => this.#download()),
+      drawStep("Discard mine…", () => this.#discard()),
+      button({}, () => this.#work(() => this.#publish(error.revision)), "Publish mine anyway…"),
+    );
+    return draw("Somebody else has changed this exercise", text, actions);
+  }
+
+  /** @param {unknown} error */
+  #showError(error) {
+    this.#notice.show(formatError(error), { error: true });
+  }
+
+  /** @type {(check: Check, announcement?: string) => void} */
+  #showCheck(check, announcement) {
+    this.#update({ check, side: "report" });
+    if (check.kind !== "running") this.#report.scrollIntoView({ block: "nearest" });
+    const refusal = [...this.#report.querySelectorAll("#refusal > :is(h2, pre)")];
+    const detail = announcement ?? refusal.map(({ textContent }) => textContent).join(". ");
+    this.#report.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
   }
 
   /** The fields and the text of assignment.yml must agree before the teacher goes from one to the other.
-   * @param {Part} part */
-  async #select(part) {
+   * @param {Tab} tab */
+  async #select(tab) {
     this.#code.leave();
     this.#notice.clear();
-    if ([part, this.#part].includes("other")) {
+    if ([tab, this.#view.tab].includes("other")) {
       try {
         await this.#draft.settle();
       } catch (error) {
-        this.#notice.show(formatError(error), { error: true });
-        if (part !== "other" || !(error instanceof GatewayError) || error.status !== 422) return;
+        this.#showError(error);
+        if (tab !== "other" || !(error instanceof GatewayError) || error.status !== 422) return;
         this.#draft.dropChanges(); // the teacher has to repair the text first
       }
     }
-    this.#showPart(part);
-    this.#showState();
+    if (this.#view.tab === "other" && tab !== "other") await this.#draft.findRoles();
+    this.#update({ tab });
+    this.#fillEditor();
   }
 
-  /** @param {Part} part */
-  #showPart(part) {
-    this.#part = part;
-    markTab(this.#tabs, part);
-    this.#hint.textContent = PARTS[part][1];
-    this.#markdown.hidden = part !== "statement";
-    this.#rows.element.hidden = part !== "rows";
-    this.#code.element.hidden = part === "statement" || part === "rows";
-    this.#code.element.dataset.part = part;
-    this.#hiddenField.hidden = part !== "junit";
-    const rows = listRows(this.#draft);
-    const others = this.#draft.listNames("hidden").filter((name) => !rows.includes(name));
-    this.#hiddenTests.value = others.join(", ");
-    if (part === "rows") this.#rows.show();
-    else if (part !== "statement") this.#code.show(part);
+  /** Give the editor of the open tab the draft's content, after something else has changed that. */
+  #fillEditor() {
+    const { tab, tests } = this.#view;
+    if (tab === "rows") this.#rows.show();
+    else if (tab === "points") this.#points.show(tests);
+    else if (tab !== "statement") this.#code.show(tab);
   }
 
-  /** @param {string} name */
-  #showSide(name) {
-    markTab(this.#sideTabs, name);
-    this.#preview.hidden = name !== "preview";
-    this.#report.hidden = name !== "report";
-  }
-
-  async #drawPreview() {
+  /** Each request takes one of the gateway's few readers, so they are sent one at a time. */
+  #drawPreview() {
     clearTimeout(this.#previewTimer);
-    const request = ++this.#previews;
+    this.#previewing = this.#previewing.catch(() => {}).then(() => this.#fetchPreview());
+    return this.#previewing;
+  }
+
+  async #fetchPreview() {
     const draft = this.#draft;
-    const body = { markdown: this.#markdown.value, paths: draft.state.files.map(({ name }) => name) };
-    /** @type {StatementPreview} */
-    const { html, warnings } = await this.#owner.gateway.call("POST", "v1/authoring/statements", body);
-    if (request !== this.#previews) return;
+    const body = { markdown: draft.markdown, paths: draft.state.files.map(({ name }) => name) };
+    const request = JSON.stringify(body);
+    if (request !== this.#rendered?.request) {
+      const preview = await this.#owner.gateway.call("POST", "v1/authoring/statements", body);
+      this.#rendered = { request, preview };
+    }
+    const { html, warnings } = this.#rendered.preview;
+    if (body.markdown !== draft.markdown || this.#isDiscarded) return;
     const heading = new DOMParser().parseFromString(html, "text/html").querySelector("h1");
     draft.followHeading(heading?.textContent.trim() ?? "");
     /** @param {string} path */
@@ -247,7 +356,7 @@ export class AuthorScreen {
     this.#preview.replaceChildren(...drawRemarks(warnings), statement);
   }
 
-  /** Bring all edits into the folder. */
+  /** Bring all edits into the folder. The preview compares the heading with the title, and may set the title. */
   async #settle() {
     await this.#writeSettings();
     await this.#drawPreview();
@@ -259,7 +368,7 @@ export class AuthorScreen {
     const before = this.#draft.find(this.#draft.state.settingsFile)?.text;
     await this.#draft.settle();
     const isChanged = before !== this.#draft.find(this.#draft.state.settingsFile)?.text;
-    if (isChanged && this.#part === "other") this.#code.show("other");
+    if (isChanged && this.#view.tab === "other") this.#fillEditor();
   }
 
   /** Do one task at a time, and show why it has failed.
@@ -268,32 +377,8 @@ export class AuthorScreen {
     if (this.#isWorking) return;
     this.#isWorking = true;
     this.#notice.clear();
-    try {
-      await task();
-    } catch (error) {
-      if (concernsField(error, "$.revision")) this.#showConflict(formatError(error));
-      else if (error instanceof FieldRefusal && error.doubts.length) this.#showDoubts(error.doubts);
-      else this.#showRefusal(formatError(error));
-    }
+    await task().catch((error) => this.#showCheck({ kind: "failed", error }));
     this.#isWorking = false;
-  }
-
-  /** @type {(text: string, title?: string, ...more: HTMLElement[]) => void} */
-  #showRefusal(text, title = "Not ready to publish", ...more) {
-    this.#checked = null;
-    const content = [el("h2", { class: "bad" }, title), text && el("pre", {}, text), ...more];
-    this.#report.replaceChildren(el("div", { id: "refusal" }, ...content));
-    this.#showSide("report");
-    this.#report.scrollIntoView({ block: "nearest" });
-    this.#announce(`${title}. ${text}`);
-  }
-
-  /** @param {Doubt[]} doubts */
-  #showDoubts(doubts) {
-    const { fields, read } = askDoubts(doubts);
-    const apply = () => this.#work(() => this.#answer(read()));
-    const action = button({ class: "primary" }, apply, "Apply and check again");
-    this.#showRefusal("", `Decide ${count(doubts.length, "doubt")} before you publish`, ...fields, action);
   }
 
   /** @param {Answer[]} answers */
@@ -301,109 +386,103 @@ export class AuthorScreen {
     this.#code.leave();
     if (answers.length) await this.#draft.answer(answers);
     await this.#draft.settle();
-    this.#showPart(this.#part);
+    this.#fillEditor();
     await this.#check();
   }
 
-  /** @param {string} text */
-  #showConflict(text) {
-    const replace = async () => {
-      const { origin } = this.#draft.state;
-      /** @type {ExerciseList} */
-      const { exercises } = await this.#owner.gateway.call("GET", "v1/exercises");
-      const newest = exercises.find(({ name }) => name === origin?.name);
-      if (origin) origin.revision = newest ? `${newest.id}.${newest.version}` : "";
-      await this.#publish();
-    };
-    const actions = el(
-      "p",
-      { class: "choices" },
-      button({}, () => this.#work(() => this.#download()), "Download mine"),
-      button({}, () => this.#discard(), "Discard mine…"),
-      button({}, () => this.#work(replace), "Publish mine anyway…"),
-    );
-    this.#showRefusal(text, "Somebody else has changed this exercise", actions);
-  }
-
-  /** Return the request that would publish the folder. A new exercise gets its name later. */
-  #describe() {
-    const { origin } = this.#draft.state;
-    const name = origin?.name ?? `new exercise ${Math.floor(performance.timeOrigin)}`;
-    return { name, revision: origin?.revision ?? "", folder: this.#draft.folder };
-  }
-
-  async #check() {
-    this.#checked = null;
-    this.#report.replaceChildren(drawState("Checking", "Your solution runs with all tests.", "busy"));
-    this.#showSide("report");
-    this.#announce("Checking.");
+  /** @param {string} [replaced] the revision of another's version that the teacher wants to replace */
+  async #check(replaced) {
+    const draft = this.#draft;
+    const emptyCall = findEmptyCall(draft);
+    if (emptyCall)
+      throw new Error(`the row “${emptyCall}” under Inputs and calls is empty: fill or remove it`);
+    this.#showCheck({ kind: "running" }, "Checking.");
     await this.#settle();
-    const body = this.#describe();
-    /** @type {PublishedFolder} */
-    const result = await this.#owner.gateway.call("POST", "v1/authoring/publications", {
-      ...body,
-      dry_run: true,
-    });
-    const request = JSON.stringify(body);
-    this.#checked = { request, result };
-    const isCurrent = request === JSON.stringify(this.#describe());
-    this.#report.replaceChildren(isCurrent ? "" : this.#outdated, ...drawReport(result));
-    this.#report.scrollIntoView({ block: "nearest" });
-    if (this.#part !== "other") this.#adoptRoles(result.report.roles);
-    this.#announce(`Ready to publish: ${summarizeReport(result.report)}. ${mentionWarnings(result.report)}`);
-    return this.#checked;
+    const [edits, origin] = [draft.edits, draft.state.origin];
+    const result = await this.#publisher.check(replaced);
+    const { report } = result;
+    if (origin && !draft.state.origin)
+      this.#notice.show(`${origin.name} was deleted. Publish makes a new exercise.`);
+    this.#update({ tests: report.tests });
+    const summary = `Ready to publish: ${summarizeReport(report)}. ${mentionWarnings(report)}`;
+    this.#showCheck({ kind: "passed", result, edits }, summary);
+    this.#adoptRoles(report.roles);
   }
 
   /** A folder that was no assignment at first gets its roles now.
    * @param {CheckReport["roles"]} roles */
   #adoptRoles(roles) {
-    const before = this.#draft.list(this.#part).length;
+    const { tab } = this.#view;
+    if (tab === "other") return; // the open file would vanish
+    const countFiles = () => (tab === "points" ? 0 : this.#draft.list(tab).length);
+    const before = countFiles();
     this.#code.leave();
     this.#draft.assignRoles(roles);
-    if (before !== this.#draft.list(this.#part).length) this.#showPart(this.#part);
+    const showsTests = tab === "points" && !this.#points.element.matches(":focus-within");
+    if (showsTests || before !== countFiles()) this.#fillEditor();
   }
 
-  async #publish() {
-    await this.#settle();
+  /** Return the result of the last check, if the folder has not changed since. */
+  get #checked() {
+    const { check } = this.#view;
+    return check.kind === "passed" && check.edits === this.#draft.edits ? check.result : null;
+  }
+
+  /** @param {string} [replaced] as for `#check`. It holds only for this click, so Cancel leaves the guard on */
+  async #publish(replaced) {
     const draft = this.#draft;
+    this.#code.leave();
     // Students may have worked since the check of a new version, and its preview has their grades.
-    const isChecked = !draft.state.origin && this.#checked?.request === JSON.stringify(this.#describe());
-    const { request, result } = (isChecked && this.#checked) || (await this.#check());
-    if (!this.#report.isConnected) return;
-    if (request !== JSON.stringify(this.#describe()) || Object.keys(draft.state.changes).length) return;
-    this.#showSide("report");
-    /** @param {object} fields */
+    if (draft.state.origin || !this.#checked) await this.#check(replaced);
+    const checked = this.#checked;
+    if (!checked || !this.#report.isConnected) return;
+    this.#update({ side: "report" });
+    /** A conflict closes the dialog, which would cover its buttons.
+     * @param {{name: string}} fields */
     const send = (fields) =>
-      this.#owner.gateway.call("POST", "v1/authoring/publications", { ...JSON.parse(request), ...fields });
-    const published = await (draft.state.origin ? publishNextVersion : publishFirstVersion)(
-      this.#owner,
-      result,
-      send,
-    );
+      this.#publisher.publish(fields, replaced).catch((error) => {
+        if (error instanceof Conflict) return error;
+        throw error;
+      });
+    const published = await (draft.state.origin
+      ? publishNextVersion(this.#owner, checked, send)
+      : publishFirstVersion(this.#owner, checked, send, String(draft.state.values.name ?? "")));
+    if (published instanceof Conflict) throw published;
     if (!published) return;
     const { exercise, revision } = published;
-    this.#owner.finish(draft, { id: exercise.id, name: exercise.name, revision });
-    this.#showState();
+    await draft.finish({ id: exercise.id, name: exercise.name, revision });
+    if (this.#report.isConnected) this.#owner.show(draft, this);
     showLinks(this.#owner, exercise, `${exercise.title} is published`);
+  }
+
+  async #compare() {
+    await this.#writeSettings();
+    const [theirs, mine] = await this.#publisher.fetchBothVersions();
+    const legend = "Green lines are only in your version, and red ones only in the published version.";
+    this.#comparison ??= new Comparison(this.#owner.page.root, legend);
+    this.#comparison.show("your version", theirs, mine);
   }
 
   #tryPublished() {
     if (this.#draft.isUnfinished)
       this.#notice.show("The trial shows the published version, without your changes.");
-    this.#owner.tryExercise(this.#draft.key);
+    this.#owner.tryExercise(this.#draft.state.origin?.id ?? "");
   }
 
   /** @returns {[string, () => unknown][]} */
   #listFileActions() {
-    const isRemovable = ["starter", "junit"].includes(this.#part) && this.#draft.list(this.#part).length > 0;
+    const { tab } = this.#view;
+    const isRemovable = (tab === "starter" || tab === "junit") && this.#draft.list(tab).length > 0;
     /** @type {[string, () => unknown]} */
-    const removal = [`Remove all of “${PARTS[this.#part][0]}”`, () => this.#code.removeAll()];
+    const removal = [`Remove all of “${TABS[tab][0]}”`, () => this.#code.removeAll()];
+    /** @param {unknown} error */
+    const fail = (error) => this.#showError(error);
     return [
-      ["Download as a zip file", () => this.#work(() => this.#download())],
+      ["Download as a zip file", () => this.#download().catch(fail)],
       ["Add images or data…", () => this.#addFiles()],
       ...(isRemovable ? [removal] : []),
-      ["Open other files…", () => this.#discard(true)],
-      ["Discard the changes…", () => this.#discard()],
+      ["Open other files…", () => this.#discard(true).catch(fail)],
+      ["Discard the changes…", () => this.#discard().catch(fail)],
     ];
   }
 
@@ -413,13 +492,11 @@ export class AuthorScreen {
       this.#code.leave();
       const files = [...(input.files ?? [])];
       await this.#draft.add(files, this.#owner.limits?.bytes_max ?? 0);
-      this.#showPart(this.#part);
+      this.#fillEditor();
       await this.#drawPreview();
       this.#notice.show(`Added to the other files: ${files.map(({ name }) => name).join(", ")}.`);
     };
-    input.addEventListener("change", () =>
-      add().catch((error) => this.#notice.show(formatError(error), { error: true })),
-    );
+    input.addEventListener("change", () => add().catch((error) => this.#showError(error)));
     input.click();
   }
 
@@ -440,8 +517,7 @@ export class AuthorScreen {
     const text = "What you have not published or downloaded will be lost.";
     if (this.#draft.isUnfinished && !(await confirm(root, "Discard the changes?", text, "Discard"))) return;
     this.#code.leave();
-    clearTimeout(this.#previewTimer);
-    this.#previews += 1;
-    this.#owner.discard(this.#draft, opensOther);
+    this.#isDiscarded = true; // a late preview would set the title, and so save the draft again
+    await this.#owner.discard(this.#draft, opensOther);
   }
 }

@@ -1,7 +1,6 @@
-// A dialog that shows what other code would change in the student's files.
+// A dialog that shows what other code would change in some files.
 
 import { button, el } from "./dom.js";
-import { readOwnFiles } from "./drafts.js";
 import { mount } from "./mount.js";
 
 export class Comparison {
@@ -15,13 +14,16 @@ export class Comparison {
   /** @type {ProjectFile[]} */
   #changed = [];
 
-  /** @param {HTMLElement} parent */
-  constructor(parent) {
+  /**
+   * @param {HTMLElement} parent
+   * @param {string} legend
+   */
+  constructor(parent, legend = "Green lines would be added to your code, and red ones removed.") {
     this.#parent = parent;
     const close = button({ class: "primary" }, () => this.#dialog.close(), "Close");
     this.#dialog.append(
       this.#title,
-      el("p", { class: "muted" }, "Green lines would be added to your code, and red ones removed."),
+      el("p", { class: "muted" }, legend),
       this.#host,
       el("div", { class: "actions" }, this.#files, close),
     );
@@ -30,9 +32,11 @@ export class Comparison {
     this.#dialog.addEventListener("close", () => this.#dialog.remove());
   }
 
-  /** @type {(name: string, own: Project, other: Project) => void} */
+  /** @type {(name: string, own: {files: ProjectFile[]}, other: {files: ProjectFile[]}) => void} */
   show(name, own, other) {
-    const [before, after] = [own, other].map((project) => new Map(Object.entries(readOwnFiles(project))));
+    const [before, after] = [own, other].map(
+      ({ files }) => new Map(files.filter(({ access }) => !access).map((file) => [file.name, file.text])),
+    );
     const names = [...new Set([...after.keys(), ...before.keys()])];
     const changed = names.filter((one) => before.get(one) !== after.get(one));
     // Drafts may differ only in their arguments or input.

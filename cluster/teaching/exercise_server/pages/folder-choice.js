@@ -80,6 +80,9 @@ async function describePicked(all, limits) {
 
 export class FolderChoiceScreen {
   busy = false;
+  /** The patterns of `publish --show`, which the folder may not state.
+   * @type {readonly string[]} */
+  shown = [];
   #owner;
   #origin;
   #limits;
@@ -170,11 +173,15 @@ export class FolderChoiceScreen {
     const { gateway } = this.#owner;
     try {
       const opened = await gateway.call("POST", "v1/authoring/folders", await describe());
-      if (this.#heading.isConnected)
-        this.#owner.begin(FolderDraft.open(gateway, opened, this.#origin), opened.errors);
+      const draft = FolderDraft.open(gateway, opened, this.#origin);
+      const isRead = this.shown.length && (await draft.settle().then(() => true, () => false));
+      if (!this.#heading.isConnected) return;
+      if (isRead && !("show" in draft.state.values)) draft.set("show", this.shown);
+      this.#owner.begin(draft, opened.errors);
     } catch (error) {
       this.#notice.show(formatError(error), { error: true });
+    } finally {
+      this.#isOpening = false;
     }
-    this.#isOpening = false;
   }
 }

@@ -2,6 +2,7 @@
 
 import { button, el } from "./dom.js";
 import { baseName, isSource, isVisible, templateFor } from "./project.js";
+import { setNames } from "./test-rows.js";
 import { Workspace } from "./workspace.js";
 
 /** @typedef {import("./folder-draft.js").Part} Part */
@@ -14,6 +15,8 @@ const PARTS = {
   junit: { context: ["solution", "starter"], first: "MainTest.java" },
   other: { context: [], first: "assignment.yml" },
 };
+
+const DELETE_ANSWERS = "Now delete from the starter code what students are to write.";
 
 /** Return the folder that has all of these files.
  * @param {ProjectFile[]} files */
@@ -94,8 +97,10 @@ export class FolderCode {
     this.#replace([]);
     this.show(this.#part);
     const undo = () => {
-      this.#draft.state.files.push(...own.filter(({ name }) => !this.#draft.find(name)));
-      this.#draft.changed();
+      this.#draft.replace(
+        [],
+        own.filter(({ name }) => !this.#draft.find(name)),
+      );
       if (this.element.checkVisibility?.() !== false) this.show(this.#part);
     };
     this.#notice.show("The files were removed.", { action: ["Undo", undo] });
@@ -132,8 +137,14 @@ export class FolderCode {
       createEditor,
     });
     const store = () => {
+      if (!this.#isEdited) return;
       const files = workspace.project.files.filter(isVisible);
-      if (this.#isEdited) this.#replace(files.map((file) => ({ ...file, name: this.#folder + file.name })));
+      this.#replace(files.map((file) => ({ ...file, name: this.#folder + file.name })));
+      // Inside another folder, `solution` would mean nothing.
+      const renamed = this.#part === "starter" && files.find(({ name }) => name.startsWith("solution/"));
+      if (!renamed) return;
+      const move = () => this.#isEdited && this.#moveToSolution(renamed.name, renamed.name.slice("solution/".length));
+      queueMicrotask(move); // the workspace is in the middle of a change
     };
     workspace.addEventListener("change", () => {
       this.#isEdited = !this.#isLoading;
@@ -145,27 +156,73 @@ export class FolderCode {
 
   /** @param {ProjectFile[]} files */
   #replace(files) {
-    const { state } = this.#draft;
-    const own = new Set(this.#listOwn());
-    const added = files.map((file) => ({ ...file, part: this.#part }));
-    if (JSON.stringify(added) === JSON.stringify([...own])) return;
-    state.files = [...state.files.filter((file) => !own.has(file)), ...added];
-    this.#draft.changed();
+    const draft = this.#draft;
+    const own = this.#listOwn();
+    draft.replace(
+      own,
+      files.map((file) => ({ ...file, part: this.#part })),
+    );
+    if (this.#part !== "junit") return;
+    // The gateway would take a helper without tests for code that students may get.
+    const helpers = files.filter((file) => isSource(file) && !/@\w*Test\b/.test(file.text));
+    const others = draft.listNames("test_files").filter((name) => !own.some((file) => file.name === name));
+    setNames(draft, "test_files", [...others, ...helpers.map(({ name }) => name)]);
   }
 
-  /** The page can't move files, and a project often has its solution in the place of the starter code.
+  /** Move the open file into the solution. */
+  useAsSolution() {
+    this.leave();
+    const name = this.#workspace?.project.active ?? "";
+    this.#moveToSolution(name, name);
+  }
+
+  /** Both names are relative to the workspace's folder.
+   * @type {(name: string, original: string) => void} */
+  #moveToSolution(name, original) {
+    const draft = this.#draft;
+    const file = draft.find(this.#folder + name);
+    const target = this.#locateInSolution(this.#folder + original);
+    const isTaken = draft.list("solution").some((other) => baseName(other.name) === baseName(name));
+    if (!file || !isSource(file))
+      this.#notice.show("Open the Java file of your solution first.", { error: true });
+    else if (isTaken || draft.find(target))
+      this.#notice.show(`The solution has a ${baseName(name)} already. Delete it there first.`, {
+        error: true,
+      });
+    else {
+      const starter = { ...file, name: this.#folder + original, part: /** @type {Part} */ ("starter") };
+      draft.replace([file], [{ ...file, name: target, part: "solution" }]);
+      this.#isEdited = false;
+      this.show(this.#part);
+      const keepCopy = () => {
+        if (!draft.find(starter.name)) draft.replace([], [starter]);
+        if (this.#part === "starter") this.show("starter");
+        this.#notice.show(DELETE_ANSWERS);
+      };
+      this.#notice.show(`${baseName(name)} is in the solution now, and students do not get it.`, {
+        action: ["Keep a copy as starter code", keepCopy],
+      });
+    }
+  }
+
+  /** @param {string} name */
+  #locateInSolution(name) {
+    return `${String(this.#draft.state.values.solution || "solution").replace(/^\.\/|\/$/g, "")}/${name}`;
+  }
+
+  /** A project often has its solution in the place of the starter code.
    * @param {ProjectFile[]} starter */
   #copyStarter(starter) {
-    for (const { name, text } of starter) this.#draft.write(`solution/${name}`, text, "solution");
+    for (const { name, text } of starter) this.#draft.write(this.#locateInSolution(name), text, "solution");
     this.show("solution");
-    this.#notice.show("Now delete from the starter code what students are to write.");
+    this.#notice.show(DELETE_ANSWERS);
   }
 
   #addFirst() {
     const { first } = PARTS[this.#part];
     const existing = this.#draft.find(first);
     const text = templateFor(baseName(first), { name: "", text: "" });
-    if (existing) existing.part = this.#part;
+    if (existing) this.#draft.replace([existing], [{ ...existing, part: this.#part }]);
     else this.#draft.write(first, text, this.#part);
     this.show(this.#part);
     this.#workspace?.focus();

@@ -1,8 +1,6 @@
 // An assignment's folder while it is edited. The gateway says what each file is for, and changes assignment.yml.
-// A draft has the solution, so it is kept like the token: until the tab closes.
 
-import { read, write } from "./storage.js";
-import { nameItem } from "./teacher-storage.js";
+import { createDraftKey, FolderSaver, fetchSaved } from "./folder-saver.js";
 import { formatSize, keepBytes } from "./text.js";
 
 /** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
@@ -22,7 +20,7 @@ import { formatSize, keepBytes } from "./text.js";
  * @property {string | null} heading the statement's first one; null before the first preview
  */
 
-/** The key of the draft that is no exercise yet. Other drafts have their exercise's id. */
+/** The key of the screen that begins an exercise. */
 export const NEW = "new";
 
 const CASE = "input/output";
@@ -37,8 +35,8 @@ const PARTS = {
   test: "junit",
 };
 
-/** @param {string} key */
-const nameFolder = (key) => nameItem(`folder:${key}`);
+/** A statement's first line, if it is the heading of the whole text. */
+const HEADING = /^(\s*)(?:#[ \t].*|.+\r?\n=+[ \t]*$)/m;
 
 /** Return a file of the disk with its exact bytes.
  * @type {(name: string, content?: Blob) => Promise<ProjectFile>} */
@@ -55,12 +53,16 @@ export function encodeFolder(name, files) {
   return { name, files: Object.fromEntries(texts), files_base64: Object.fromEntries(others) };
 }
 
-/** Dispatches `change` after each edit. */
+/** @type {(folder: OpenedFolder["folder"]) => ProjectFile[]} */
+export const decodeFolder = ({ files = {}, files_base64: others = {} }) => [
+  ...Object.entries(files).map(([name, text]) => ({ name, text })),
+  ...Object.entries(others).map(([name, base64]) => ({ name, text: "", base64 })),
+];
+
+/** Only its own methods change `state`. Dispatches `change` after each edit, and after each try to save. */
 export class FolderDraft extends EventTarget {
-  /** Whether it has work that is not published. */
-  isUnfinished = false;
-  /** Whether that work would survive a reload. */
-  isStored = true;
+  /** Counts the edits. */
+  edits = 0;
   #gateway;
   /** @type {Promise<unknown>} */
   #settling = Promise.resolve();
@@ -68,23 +70,25 @@ export class FolderDraft extends EventTarget {
   /**
    * @param {TokenGateway} gateway
    * @param {DraftState} state
+   * @param {{key: string, revision: string}} [stored] where the gateway keeps it
    */
-  constructor(gateway, state) {
+  constructor(gateway, state, stored = { key: state.origin?.id ?? createDraftKey(), revision: "" }) {
     super();
     this.#gateway = gateway;
     this.state = state;
+    /** Whether it has work that is not published. */
+    this.isUnfinished = Boolean(stored.revision);
+    const read = () => ({
+      title: [...(this.title || state.folderName).replace(/\p{Cc}|\p{Cs}/gu, " ")].slice(0, 100).join(""),
+      content: JSON.stringify(state),
+    });
+    this.saver = new FolderSaver(gateway, stored, read, () => this.dispatchEvent(new Event("change")));
   }
 
   /** @type {(gateway: TokenGateway, opened: OpenedFolder, origin: Origin | null) => FolderDraft} */
   static open(gateway, { folder, settings_file, statement_file, roles }, origin) {
-    const texts = Object.entries(folder.files ?? {}).map(([name, text]) => ({ name, text }));
-    const others = Object.entries(folder.files_base64 ?? {}).map(([name, base64]) => ({
-      name,
-      text: "",
-      base64,
-    }));
     /** @type {FolderFile[]} */
-    const files = [...texts, ...others].map((file) => ({
+    const files = decodeFolder(folder).map((file) => ({
       ...file,
       part: file.name === statement_file && !("base64" in file) ? "statement" : "other",
     }));
@@ -101,15 +105,22 @@ export class FolderDraft extends EventTarget {
     return draft;
   }
 
-  /** @type {(gateway: TokenGateway, key: string) => FolderDraft | null} */
-  static restore(gateway, key) {
-    const stored = read("sessionStorage", nameFolder(key));
-    if (!stored) return null;
-    return Object.assign(new FolderDraft(gateway, JSON.parse(stored)), { isUnfinished: true });
+  /** @type {(gateway: TokenGateway, key: string) => Promise<FolderDraft>} */
+  static async restore(gateway, key) {
+    const { revision, content } = await fetchSaved(gateway, key);
+    return new FolderDraft(gateway, JSON.parse(content), { key, revision });
   }
 
   get key() {
-    return this.state.origin?.id ?? NEW;
+    return this.saver.key;
+  }
+
+  get markdown() {
+    return this.list("statement")[0]?.text ?? "";
+  }
+
+  set markdown(text) {
+    this.write(this.list("statement")[0]?.name ?? "README.md", text, "statement");
   }
 
   get title() {
@@ -159,6 +170,13 @@ export class FolderDraft extends EventTarget {
     }
   }
 
+  /** Sort Java files that have no role, as in a folder that lacked its solution. If that fails, Check says why. */
+  async findRoles() {
+    if (!this.list("other").some(({ name }) => name.endsWith(".java"))) return;
+    const opened = await this.#gateway.call("POST", "v1/authoring/folders", { folder: this.folder }).catch(() => null);
+    this.assignRoles(opened?.roles ?? []);
+  }
+
   /** Set the text of a file; null removes the file.
    * @type {(name: string, text: string | null, part: Part) => void} */
   write(name, text, part) {
@@ -166,6 +184,15 @@ export class FolderDraft extends EventTarget {
     if (text === null) this.state.files = this.state.files.filter((other) => other !== file);
     else if (file) file.text = text;
     else this.state.files.push({ name, text, part });
+    this.changed();
+  }
+
+  /** Replace some files by others, which may be in another part.
+   * @type {(old: FolderFile[], added: FolderFile[]) => void} */
+  replace(old, added) {
+    if (JSON.stringify(added) === JSON.stringify(old)) return;
+    const removed = new Set(old);
+    this.state.files = [...this.state.files.filter((file) => !removed.has(file)), ...added];
     this.changed();
   }
 
@@ -186,6 +213,19 @@ export class FolderDraft extends EventTarget {
     if (JSON.stringify(value) === JSON.stringify(this.state.values[key] ?? null)) return;
     this.state.values[key] = this.state.changes[key] = value;
     this.changed();
+  }
+
+  /** Set the title. A heading that has been the title follows it, or students would see both.
+   * @param {string} title */
+  setTitle(title) {
+    const { markdown, state } = this;
+    const match = HEADING.exec(markdown);
+    if (title && match?.index === 0 && [state.heading, ""].includes(this.title)) {
+      state.heading = title;
+      const escaped = title.replace(/[\\`*_<[&#$~]/g, "\\$&");
+      this.markdown = `${match[1]}# ${escaped}${markdown.slice(match[0].length)}`;
+    }
+    this.set("title", title || null);
   }
 
   /** Let the title follow the statement's first heading, unless the teacher has chosen another title.
@@ -241,16 +281,29 @@ export class FolderDraft extends EventTarget {
     }
   }
 
+  /** @param {Origin | null} origin */
+  setOrigin(origin) {
+    this.state.origin = origin;
+    if (this.isUnfinished || !origin) this.#keep();
+  }
+
   changed() {
+    this.edits += 1;
+    this.#keep();
+  }
+
+  #keep() {
     this.isUnfinished = true;
-    const item = nameFolder(this.key);
-    this.isStored = write("sessionStorage", item, JSON.stringify(this.state));
-    if (!this.isStored) write("sessionStorage", item, null); // an older state would look like the latest
+    this.saver.schedule();
     this.dispatchEvent(new Event("change"));
   }
 
-  forget() {
+  /** Go on from the version that the draft has become. If the gateway keeps the draft, the start page lists it.
+   * @param {Origin} origin */
+  async finish(origin) {
     this.isUnfinished = false;
-    write("sessionStorage", nameFolder(this.key), null);
+    this.state.origin = origin;
+    await this.saver.remove(origin.id).catch(() => {});
+    this.dispatchEvent(new Event("change"));
   }
 }

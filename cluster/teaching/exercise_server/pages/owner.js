@@ -3,9 +3,11 @@
 import { createOpening, listViewers, nameClass } from "./audience.js";
 import { AuthorScreen } from "./author-screen.js";
 import { importClassList } from "./class-list.js";
+import { confirm } from "./dialogs.js";
 import { button, el, icon } from "./dom.js";
 import { FolderChoiceScreen } from "./folder-choice.js";
 import { FolderDraft, NEW } from "./folder-draft.js";
+import { deleteSaved, isExerciseKey, listSaved } from "./folder-saver.js";
 import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
 import { formatError } from "./grade-notes.js";
 import { exercisePath } from "./link-gateway.js";
@@ -27,9 +29,12 @@ export class Owner {
   page = /** @type {any} */ (null);
   /** @type {StartScreen | undefined} */
   #start;
-  /** The drafts that were opened since the page has loaded, by their keys.
-   * @type {Map<string, {draft: FolderDraft, screen: AuthorScreen}>} */
+  /** The draft that was shown last, and those that the gateway does not have yet.
+   * @type {Map<FolderDraft, AuthorScreen>} */
   #editors = new Map();
+  /** The draft whose screen the next visit shows as it is.
+   * @type {FolderDraft | null} */
+  #next = null;
   /** The answers to doubts that wait for the editor of their exercise, which may first ask for the folder.
    * @type {Map<string, Answer[]>} */
   answers = new Map();
@@ -43,11 +48,34 @@ export class Owner {
     this.gateway = gateway;
     this.limits = limits;
     this.refusal = refusal;
-    window.addEventListener("beforeunload", (event) => this.hasUnfinished && event.preventDefault());
+    window.addEventListener("beforeunload", (event) => {
+      if (this.#listUnsaved().length) event.preventDefault();
+      this.saveDrafts(); // while the browser asks
+    });
+    document.addEventListener("visibilitychange", () => this.saveDrafts());
   }
 
-  get hasUnfinished() {
-    return [...this.#editors.values()].some(({ draft }) => draft.isUnfinished);
+  #listUnsaved() {
+    return [...this.#editors.keys()].filter(({ saver }) => !saver.isSaved);
+  }
+
+  /** Return the drafts that the gateway has not taken. */
+  async saveDrafts() {
+    await Promise.all(this.#listUnsaved().map(({ saver }) => saver.save()));
+    return this.#listUnsaved();
+  }
+
+  /** List the unpublished work. A draft without a time is only in this tab.
+   * @returns {Promise<{id: string, title: string, revision: string, saved: string}[]>} */
+  async listDrafts() {
+    const unsaved = (await this.saveDrafts()).map(({ key, title }) => ({
+      id: key,
+      title,
+      revision: "",
+      saved: "",
+    }));
+    const saved = this.limits ? await listSaved(this.gateway) : [];
+    return [...unsaved, ...saved.filter(({ id }) => !unsaved.some((other) => other.id === id))];
   }
 
   /** Select the course of a place, and return the place's screen unless a teacher's link has it too.
@@ -56,19 +84,26 @@ export class Owner {
     const { view } = this.page;
     if (!scope) view.course = null;
     else if (view.course?.id !== scope) view.course = (await this.#fetchTerm(scope)).course;
-    if (edit && this.limits) return this.#prepareEditor(edit, this.limits, opensOther);
+    const editor = edit && this.limits && (await this.#prepareEditor(edit, this.limits, opensOther));
+    if (editor) return editor;
     if (scope || exercise) return null;
     this.#start ??= new StartScreen(this);
     return this.#start;
   }
 
-  /** @type {(key: string, limits: AuthoringLimits, opensOther?: boolean) => Promise<AuthorScreen | FolderChoiceScreen>} */
+  /** Return nothing for a draft that was published or discarded. A saved draft may have changed in another tab.
+   * @type {(key: string, limits: AuthoringLimits, opensOther?: boolean) => Promise<AuthorScreen | FolderChoiceScreen | null>} */
   async #prepareEditor(key, limits, opensOther) {
-    const known = this.#editors.get(key);
-    if (known && (known.draft.isUnfinished || known.screen.parts[0].isConnected)) return known.screen;
-    const stored = FolderDraft.restore(this.gateway, key);
-    if (stored) return this.#addEditor(stored);
+    const next = this.#next;
+    this.#next = null;
+    for (const [draft, screen] of this.#editors) {
+      if (draft.key === key && (draft === next || !draft.saver.isSaved)) return screen;
+      if (draft.saver.isSaved && !screen.parts[0].isConnected) this.#editors.delete(draft);
+    }
     if (key === NEW) return new FolderChoiceScreen(this, limits, null);
+    if ((await listSaved(this.gateway)).some(({ id }) => id === key))
+      return this.#addEditor(await FolderDraft.restore(this.gateway, key));
+    if (!isExerciseKey(key)) return null;
     /** @type {Exercise} */
     const { id, name, version } = await this.gateway.call("GET", `v1/exercises/${key}`);
     const origin = { id, name, revision: `${id}.${version}` };
@@ -80,24 +115,17 @@ export class Owner {
       const opened = await this.gateway.call("POST", "v1/authoring/folders", { folder });
       return this.#addEditor(FolderDraft.open(this.gateway, opened, { ...origin, revision }), opened.errors);
     } catch (error) {
-      if (concernsField(error, "$.folder")) return new FolderChoiceScreen(this, limits, origin, NOT_KEPT);
-      throw error;
+      if (!concernsField(error, "$.folder")) throw error;
+      const { shown = [] } = await this.gateway.call("GET", `v1/exercises/${key}/task`);
+      return Object.assign(new FolderChoiceScreen(this, limits, origin, NOT_KEPT), { shown });
     }
   }
 
   /** @type {(draft: FolderDraft, errors?: string[]) => AuthorScreen} */
   #addEditor(draft, errors) {
     const screen = new AuthorScreen(this, draft, errors);
-    this.#editors.set(draft.key, { draft, screen });
+    this.#editors.set(draft, screen);
     return screen;
-  }
-
-  /** @param {string} key */
-  findUnfinished(key) {
-    const stored = !this.#editors.has(key) && FolderDraft.restore(this.gateway, key);
-    if (stored) this.#addEditor(stored);
-    const draft = this.#editors.get(key)?.draft;
-    return draft?.isUnfinished ? draft : null;
   }
 
   /** @type {(key: string, answers?: Answer[]) => void} */
@@ -113,26 +141,30 @@ export class Owner {
   /** @type {(draft: FolderDraft, errors: string[]) => void} */
   begin(draft, errors) {
     draft.changed();
-    this.#addEditor(draft, errors);
+    this.show(draft, this.#addEditor(draft, errors));
+  }
+
+  /** @type {(draft: FolderDraft, screen: AuthorScreen) => void} */
+  show(draft, screen) {
+    this.#editors.set(draft, screen);
+    this.#next = draft;
     this.page.go({ edit: draft.key }, true);
   }
 
-  /** Go on from the version that a draft has become.
-   * @type {(draft: FolderDraft, origin: import("./folder-draft.js").Origin) => void} */
-  finish(draft, origin) {
-    const editor = this.#editors.get(draft.key);
-    this.#editors.delete(draft.key);
-    draft.forget();
-    draft.state.origin = origin;
-    if (editor) this.#editors.set(draft.key, editor);
-    this.page.go({ edit: draft.key }, true);
+  /** @type {(draft: FolderDraft, opensOther: boolean) => Promise<void>} */
+  async discard(draft, opensOther) {
+    await draft.saver.remove();
+    this.#editors.delete(draft);
+    this.page.go({ edit: draft.state.origin?.id ?? NEW, opensOther }, true);
   }
 
-  /** @type {(draft: FolderDraft, opensOther: boolean) => void} */
-  discard(draft, opensOther) {
-    draft.forget();
-    this.#editors.delete(draft.key);
-    this.page.go({ edit: draft.key, opensOther }, true);
+  /** @param {{id: string, title: string, revision: string}} draft */
+  discardSaved({ id, title, revision }) {
+    return this.#attempt(async () => {
+      const text = "It is not published, and can't be restored.";
+      if (!(await confirm(this.page.root, `Discard the draft “${title}”?`, text, "Discard"))) return;
+      await deleteSaved(this.gateway, id, revision).finally(() => this.page.refresh());
+    });
   }
 
   /** A button that leads to the selected course, or else to the start page. */

@@ -10,7 +10,8 @@ import { drawLinkField, linkExercise, warnOfLoopback } from "./student-links.js"
 import { count } from "./text.js";
 
 /** @typedef {import("./owner.js").Owner} Owner */
-/** @typedef {(fields: object) => Promise<PublishedFolder>} Publish */
+/** @typedef {PublishedFolder | import("./folder-publisher.js").Conflict} Outcome */
+/** @typedef {(fields: {name: string, course?: string, rules?: object}) => Promise<Outcome>} Publish */
 
 const NAME_MAX = 60;
 
@@ -25,9 +26,13 @@ function drawWarnings(report) {
   return summary && el("details", {}, el("summary", {}, summary), ...drawRemarks(report.warnings));
 }
 
+/** @param {HTMLElement} input */
+const labelName = (input) =>
+  labelField("name", "Short name", input, "For exports and commands. Students see the title.");
+
 /** Ask for the name, the course and the main rules of a new exercise, and publish it.
- * @type {(owner: Owner, checked: PublishedFolder, publish: Publish) => Promise<PublishedFolder | null>} */
-export async function publishFirstVersion({ page, gateway, limits }, { report }, publish) {
+ * @type {(owner: Owner, checked: PublishedFolder, publish: Publish, statedName: string) => Promise<Outcome | null>} */
+export async function publishFirstVersion({ page, gateway, limits }, { report }, publish, statedName) {
   /** @type {CourseList} */
   const { courses: all } = await gateway.call("GET", "v1/courses");
   const courses = all.filter(({ platform, archived }) => !platform && !archived);
@@ -43,7 +48,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
   );
   const courseName = createNameInput();
   const courseField = labelField("course-name", "Name of the course", courseName);
-  const name = createNameInput(proposeName(report.title));
+  const name = createNameInput(statedName || proposeName(report.title));
   const practice = el("input", { type: "checkbox", name: "practice" });
   const rules = [
     timeField("deadline", "Deadline", null, "Optional, in your time zone."),
@@ -75,7 +80,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
   const content = [
     el("p", { class: "muted" }, `${summarizeReport(report)}.`),
     drawWarnings(report),
-    labelField("name", "Short name", name, "For exports and commands. Students see the title."),
+    labelName(name),
     labelField("course", "Course", course, "Its students get personal links, and their grades are kept."),
     courseField,
     opening.field,
@@ -87,18 +92,21 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
   return showForm(page.root, { title: `Publish ${report.title}`, content, action: "Publish now", send });
 }
 
-/** @type {(owner: Owner, checked: PublishedFolder, publish: Publish) => Promise<PublishedFolder | null>} */
+/** @type {(owner: Owner, checked: PublishedFolder, publish: Publish) => Promise<Outcome | null>} */
 export function publishNextVersion({ page }, { exercise, report }, publish) {
   const text =
     "All its courses get the new version, unless they are archived. Links, rules and attempts stay. Earlier attempts keep their results until you regrade them.";
+  const name = createNameInput(exercise.name);
   const content = [
     el("p", {}, text),
+    labelName(name),
     el("div", { id: "audience" }, ...drawAudience(listViewers(exercise))),
     drawWarnings(report),
     el("div", { id: "preview" }, ...drawPreview(exercise)),
   ];
   const title = `Publish a new version of ${exercise.title}`;
-  return showForm(page.root, { title, content, action: "Publish now", send: () => publish({}) });
+  const send = () => publish({ name: name.value.trim() });
+  return showForm(page.root, { title, content, action: "Publish now", send });
 }
 
 /** Show the links of an exercise, and the next steps.

@@ -7,6 +7,8 @@ import { drawTag, formatDate, formatError, formatPoints } from "./grade-notes.js
 import { drawText } from "./hints.js";
 import { count } from "./text.js";
 
+/** @typedef {FolderDraftList["drafts"][0]} Draft */
+
 /** The form that asks for the token.
  * @type {(wasRefused: boolean, enter: (token: string) => void) => HTMLElement} */
 export function drawTokenForm(wasRefused, enter) {
@@ -89,26 +91,21 @@ export class StartScreen {
 
   async load() {
     const owner = this.#owner;
-    /** @type {[ExerciseList, CourseList]} */
-    const [{ exercises }, { courses }] = await Promise.all([
+    /** @type {[ExerciseList, CourseList, Draft[]]} */
+    const [{ exercises }, { courses }, drafts] = await Promise.all([
       owner.gateway.call("GET", "v1/exercises"),
       owner.gateway.call("GET", "v1/courses"),
+      owner.listDrafts(),
     ]);
-    const drafts = [NEW, ...exercises.map(({ id }) => id)].map((key) => owner.findUnfinished(key));
-    const content = JSON.stringify([exercises, courses, drafts.map((draft) => draft?.title)]);
+    const content = JSON.stringify([exercises, courses, drafts]);
     if (content === this.#drawn) return;
     this.#drawn = content;
-    const unfinished =
-      drafts[0] &&
-      drawItem(
-        () => owner.edit(NEW),
-        drafts[0].title || "New exercise",
-        ["Continue to edit"],
-        drawTag("unfinished", "caution"),
-      );
-    const items = exercises.map((exercise, index) =>
-      this.#drawExercise(exercise, Boolean(drafts[index + 1])),
-    );
+    /** @type {(items: readonly {id: string}[], id: string) => boolean} */
+    const has = (items, id) => items.some((item) => item.id === id);
+    const items = [
+      ...drafts.filter(({ id }) => !has(exercises, id)).map((draft) => this.#drawDraft(draft)),
+      ...exercises.map((exercise) => this.#drawExercise(exercise, has(drafts, exercise.id))),
+    ];
     const sorted = courses.toSorted((one, other) => Number(one.archived) - Number(other.archived));
     /** @type {(list: HTMLElement, rows: HTMLElement[], text: string) => void} */
     const fill = (list, rows, text) =>
@@ -117,13 +114,27 @@ export class StartScreen {
       );
     fill(
       this.#exercises,
-      unfinished ? [unfinished, ...items] : items,
+      items,
       "No exercise yet. A statement, a solution and a few inputs are enough for one.",
     );
     fill(
       this.#courses,
       sorted.map((course) => this.#drawCourse(course)),
       "No course yet. In a course, each student has one link for the whole term.",
+    );
+  }
+
+  /** @param {Draft} draft */
+  #drawDraft(draft) {
+    const { id, title, saved } = draft;
+    const discard = () => this.#owner.discardSaved(draft);
+    return drawItem(
+      () => this.#owner.edit(id),
+      title || "New exercise",
+      ["Continue to edit", saved ? `saved ${formatDate(saved, false)}` : "not saved"],
+      drawTag("unfinished", "caution"),
+      saved &&
+        button({ class: "plain", "aria-label": `Discard ${title}` }, discard, icon("remove"), "Discard"),
     );
   }
 

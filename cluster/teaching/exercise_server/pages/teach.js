@@ -25,6 +25,7 @@ import {
   hasUnpublished,
   offerUnowned,
   selectTeacher,
+  uploadUnpublished,
 } from "./teacher-storage.js";
 import { TermScreen } from "./term.js";
 import { TokenGateway } from "./token-gateway.js";
@@ -32,7 +33,7 @@ import { TokenGateway } from "./token-gateway.js";
 const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
 const UNPUBLISHED =
-  "You have changes that are not published. To keep them, cancel, and publish or download them.";
+  "The server has not saved some unpublished changes. To keep them, cancel, and open their exercise.";
 
 requireBrowser();
 setUpTheme();
@@ -41,6 +42,7 @@ window.addEventListener("hashchange", () => location.reload());
 const { parent: root, createEditor } = await mount($("host"), "page", [
   "exercise.css",
   "statement.css",
+  "drafts.css",
   "teach.css",
   "author.css",
 ]);
@@ -223,7 +225,7 @@ async function openStartPage(gateway) {
   selectTeacher(gateway.token);
   const isSignedIn = beginSession({
     name: gateway.token,
-    save: async () => (owner.hasUnfinished || hasUnpublished() ? UNPUBLISHED : ""),
+    save: async () => ((await owner.saveDrafts()).length || hasUnpublished() ? UNPUBLISHED : ""),
     forget: (keepsUnpublished) => {
       gateway.useToken("");
       forgetTeacher(keepsUnpublished);
@@ -231,6 +233,7 @@ async function openStartPage(gateway) {
   });
   if (!isSignedIn) return;
   await offerUnowned();
+  await uploadUnpublished(gateway);
   new Router(gateway, { course: null, exercise: "", exercises: [], expires: "", now: "" }, owner);
 }
 

@@ -2,9 +2,10 @@
 
 import { confirm } from "./dialogs.js";
 import { digest } from "./digest.js";
+import { FolderDraft } from "./folder-draft.js";
 import { OWN_URL } from "./gateway.js";
 import { listUnownedItems, UNOWNED_AUTHOR } from "./migrations.js";
-import { findKeys, move, write } from "./storage.js";
+import { findKeys, move, read, write } from "./storage.js";
 import { forgetTrials } from "./student-storage.js";
 
 /** @param {string} credential */
@@ -23,6 +24,7 @@ export function selectTeacher(credential) {
  * @param {string} name */
 export const nameItem = (name) => prefix + name;
 
+/** The last release has kept unpublished exercises in the tab. */
 export const hasUnpublished = () => findKeys("sessionStorage", nameItem("folder:")).length > 0;
 
 /** Give unpublished exercises without an owner to the token that the tab had with them, if any.
@@ -39,6 +41,17 @@ export async function offerUnowned() {
     "This tab has an unpublished exercise, and does not know who wrote it. Take it only if you did.";
   if (await confirm(document.body, "Is this work yours?", text, "It is mine"))
     for (const key of keys) move("sessionStorage", key, nameItem(key.slice(UNKNOWN.length)));
+}
+
+/** Move the unpublished exercises of this tab to the gateway. One that it does not take stays here.
+ * @param {import("./token-gateway.js").TokenGateway} gateway */
+export async function uploadUnpublished(gateway) {
+  for (const item of findKeys("sessionStorage", nameItem("folder:"))) {
+    const draft = new FolderDraft(gateway, JSON.parse(read("sessionStorage", item) ?? ""));
+    draft.addEventListener("change", () => draft.saver.isSaved && write("sessionStorage", item, null));
+    draft.changed();
+    await draft.saver.save();
+  }
 }
 
 /** @param {boolean} keepsUnpublished */

@@ -20,6 +20,28 @@ export const listRows = (draft) => [
   ...draft.listNames("calls").map((_, at) => nameCall(at)),
 ];
 
+/** Return the name of a call whose row is empty, if there is one.
+ * @param {FolderDraft} draft */
+export function findEmptyCall(draft) {
+  const index = draft.listNames("calls").findIndex((call) => !call.trim());
+  return index < 0 ? "" : nameCall(index);
+}
+
+/** Whether a pattern of `hidden` names a test, as with Python's `fnmatch`.
+ * @type {(pattern: string, name: string) => boolean} */
+function matches(pattern, name) {
+  /** @type {(token: string, negation?: string, set?: string) => string} */
+  const translate = (token, negation, set) =>
+    set
+      ? `[${negation && "^"}${set.replace(/[\\^]/g, "\\$&")}]`
+      : ({ "*": ".*", "?": "." }[token[0]] ?? `\\${token}`);
+  try {
+    return new RegExp(`^${pattern.replace(/\[(!?)([^\]]+)\]|\*+|[^\w ]/g, translate)}$`, "s").test(name);
+  } catch {
+    return false; // a range such as [z-a]
+  }
+}
+
 /** @type {(draft: FolderDraft, key: string, names: string[]) => void} */
 export const setNames = (draft, key, names) => draft.set(key, names.length ? names : null);
 
@@ -93,8 +115,11 @@ export class TestRows {
   /** @type {(name: string, remove: () => void, ...fields: HTMLElement[]) => HTMLElement} */
   #drawRow(name, remove, ...fields) {
     const draft = this.#draft;
-    const checked = draft.listNames("hidden").includes(name);
-    const box = el("input", { type: "checkbox", checked, "aria-label": `Hidden: ${name}` });
+    const hidden = draft.listNames("hidden");
+    const pattern = hidden.find((each) => each !== name && matches(each, name));
+    const checked = Boolean(pattern) || hidden.includes(name);
+    const attributes = { type: "checkbox", checked, disabled: Boolean(pattern) };
+    const box = el("input", { ...attributes, "aria-label": `Hidden: ${name}` });
     box.addEventListener("change", () => {
       const others = draft.listNames("hidden").filter((other) => other !== name);
       setNames(draft, "hidden", box.checked ? [...others, name] : others);
@@ -104,7 +129,7 @@ export class TestRows {
       {},
       el("b", {}, name),
       el("div", {}, ...fields),
-      el("label", {}, box, "Hidden"),
+      el("label", { title: pattern ? `${pattern} under Hidden tests hides it` : false }, box, "Hidden"),
       iconButton("remove", `Remove ${name}`, remove),
     );
   }

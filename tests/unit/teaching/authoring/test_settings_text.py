@@ -123,3 +123,9 @@ def test_answers_are_merged_with_the_text_and_with_each_other():
 def test_answer_that_cannot_be_written_is_refused(text, key):
     with pytest.raises(ConfigError):
         change_settings(SettingsChange(text, answers=(Answer("", {key: "a"}),)))
+
+
+def test_new_key_of_points_keeps_its_place_since_the_first_match_counts():
+    text = "points:\n  a: 1\n  '*': 2\n"
+    changed = change(text, points={"first": 5, "a": 1, "b": 3, "*": 2, "last": 4}).text
+    assert changed == "points:\n  first: 5\n  a: 1\n  b: 3\n  '*': 2\n  last: 4\n"

@@ -1,0 +1,134 @@
+// The requests that check and publish a draft, and what follows if its exercise has changed meanwhile.
+
+import { digest } from "./digest.js";
+import { decodeFolder, encodeFolder } from "./folder-draft.js";
+import { GatewayError } from "./student.js";
+import { concernsField } from "./token-gateway.js";
+
+/** @typedef {{name: string, revision: string, folder: ReturnType<typeof encodeFolder>}} Publication */
+
+/** Somebody else has published a version since the editing began. */
+export class Conflict extends Error {
+  /** @param {Exercise} newest */
+  constructor({ id, version }) {
+    super(`version ${version} was published while you were editing`);
+    this.revision = `${id}.${version}`;
+  }
+}
+
+/** A text stands for a file that is not UTF-8, so that a comparison shows whether it differs.
+ * @param {ProjectFile[]} files */
+const toProject = (files) => ({
+  files: files.map(({ name, text, base64 }) => ({
+    name,
+    text: base64 === undefined ? text : `A binary file with the checksum ${digest(base64)}`,
+  })),
+});
+
+export class FolderPublisher {
+  #gateway;
+  #draft;
+  /** A publication without a response, which the gateway may have stored.
+   * @type {Publication | null} */
+  #unanswered = null;
+
+  /**
+   * @param {import("./token-gateway.js").TokenGateway} gateway
+   * @param {import("./folder-draft.js").FolderDraft} draft
+   */
+  constructor(gateway, draft) {
+    this.#gateway = gateway;
+    this.#draft = draft;
+  }
+
+  /** Check the folder, and store nothing. A new exercise gets its name later. Throws `Conflict`.
+   * @type {(replaced?: string) => Promise<PublishedFolder>} */
+  check(replaced) {
+    const name = this.#draft.state.origin?.name ?? `new exercise ${Math.floor(performance.timeOrigin)}`;
+    return this.#send({ name, dry_run: true }, replaced).catch(async (error) => {
+      if (!concernsField(error, "$.revision") || !this.#draft.state.origin) throw error;
+      await this.#followExercise(replaced);
+      return this.check(replaced);
+    });
+  }
+
+  /** Publish the folder, after giving its exercise the name in `fields`. Throws `Conflict`.
+   * @param {{name: string}} fields
+   * @param {string} [replaced] the revision of another's version that this one request may replace */
+  async publish(fields, replaced) {
+    const { origin } = this.#draft.state;
+    if (origin && origin.name !== fields.name) {
+      await this.#gateway.call("PUT", `v1/exercises/${origin.id}/name`, { name: fields.name });
+      this.#draft.setOrigin({ ...origin, name: fields.name });
+    }
+    try {
+      const published = await this.#send(fields, replaced);
+      this.#unanswered = null;
+      return published;
+    } catch (error) {
+      if (origin && concernsField(error, "$.revision")) await this.#followExercise(replaced);
+      throw error;
+    }
+  }
+
+  /** Return the files of the newest version and of the draft, for a comparison. */
+  async fetchBothVersions() {
+    const { origin, files } = this.#draft.state;
+    /** @type {KeptFiles} */
+    const { folder } = await this.#gateway.call("GET", `v1/exercises/${origin?.id}/files`).catch((error) => {
+      if (!concernsField(error, "$.folder")) throw error;
+      throw new Error("the other version was published without its files, so nothing can be compared");
+    });
+    return [toProject(decodeFolder(folder)), toProject(files)];
+  }
+
+  /** @type {(fields: {name: string, dry_run?: boolean}, replaced?: string) => Promise<PublishedFolder>} */
+  async #send(fields, replaced) {
+    const { folder, state } = this.#draft;
+    const body = { revision: replaced ?? state.origin?.revision ?? "", folder, ...fields };
+    /** @param {string} revision */
+    const post = (revision) => this.#gateway.call("POST", "v1/authoring/publications", { ...body, revision });
+    try {
+      return await post(body.revision).catch(async (error) => {
+        const own = concernsField(error, "$.revision") && (await this.#findOwnRevision(body.name));
+        if (own) return post(own);
+        throw error;
+      });
+    } catch (error) {
+      const isRefused = error instanceof GatewayError && error.status > 0 && error.status < 500;
+      if (!isRefused && !fields.dry_run) this.#unanswered = body;
+      throw error;
+    }
+  }
+
+  /** Return the newest revision of an exercise if the unanswered request has made it, and else nothing.
+   * @param {string} name */
+  async #findOwnRevision(name) {
+    const sent = this.#unanswered;
+    const stored = sent?.name === name && (await this.#listExercises()).find((each) => each.name === name);
+    if (!sent || !stored) return "";
+    /** @type {KeptFiles | null} */
+    const kept = await this.#gateway.call("GET", `v1/exercises/${stored.id}/files`).catch((error) => {
+      if (!concernsField(error, "$.folder")) throw error;
+      return null;
+    });
+    const folder = kept && encodeFolder(kept.folder.name, decodeFolder(kept.folder));
+    return kept && JSON.stringify(folder) === JSON.stringify(sent.folder) ? kept.revision : "";
+  }
+
+  /** Let the draft follow a renamed exercise, or become a new one if its exercise was deleted.
+   * @param {string} [replaced] */
+  async #followExercise(replaced) {
+    const { origin } = this.#draft.state;
+    const newest = (await this.#listExercises()).find(({ id }) => id === origin?.id);
+    if (!origin || !newest) this.#draft.setOrigin(null);
+    else if (newest.name !== origin.name) this.#draft.setOrigin({ ...origin, name: newest.name });
+    else if (`${newest.id}.${newest.version}` !== (replaced ?? origin.revision)) throw new Conflict(newest);
+    else throw new Error("the exercise has changed meanwhile. Try again");
+  }
+
+  /** @returns {Promise<ExerciseList["exercises"]>} */
+  async #listExercises() {
+    return (await this.#gateway.call("GET", "v1/exercises")).exercises;
+  }
+}
