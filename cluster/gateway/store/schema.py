@@ -121,7 +121,10 @@ TABLES = {
         due REAL, held REAL NOT NULL DEFAULT 0, tries INTEGER NOT NULL DEFAULT 0,
         error TEXT NOT NULL DEFAULT '', refused INTEGER NOT NULL DEFAULT 0, submitted REAL, reported REAL""",
         "PRIMARY KEY (student, line_item)",
-        {"grades_by_due": "(due) WHERE due IS NOT NULL"},
+        {
+            "grades_by_due": "(due) WHERE due IS NOT NULL",
+            "grades_by_column": "(rtrim(line_item, '0123456789'))",
+        },
     ),
     "courses": Table(
         """id TEXT PRIMARY KEY, tenant TEXT NOT NULL, platform TEXT NOT NULL, context TEXT NOT NULL,

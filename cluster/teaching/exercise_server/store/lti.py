@@ -10,7 +10,6 @@ with the time of the restore, which applies to its cells until their `reported` 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable
 
 import attrs
@@ -36,8 +35,7 @@ _REQUESTS_MAX = 3
 _RESTORE_KEPT_S = 2.0**32
 """How long after a restore its nonces expire: in effect, never."""
 
-_REGISTRATION = re.compile(r"(?<=\?type_id=)[0-9]+\Z")
-_SAME_COLUMN = "(line_item = ? OR rtrim(line_item, '0123456789') = ?)"
+_SAME_COLUMN = "(rtrim(line_item, '0123456789') = ? AND (line_item = ? OR ? = 1))"
 """Moodle's URL of a column ends with the number of the tool's registration, which may change."""
 
 _NEXT_STAMP = f"CASE WHEN stamp + {_STEP_S} > ? THEN stamp + {_STEP_S} ELSE ? END"
@@ -149,9 +147,10 @@ def find_owner(execute: Execute, url: str, user: str, context: str) -> tuple[str
     return row and (row[0], row[1], row[2])
 
 
-def _identify(url: str) -> tuple[str, str | None]:
+def _identify(url: str) -> tuple[str, str, int]:
     """Return the values of `_SAME_COLUMN`."""
-    return url, _REGISTRATION.sub("", url) if _REGISTRATION.search(url) else None
+    stem = url.rstrip("0123456789")
+    return stem, url, int(stem.endswith("?type_id="))
 
 
 def add_line_item(engine: Engine, exercise: ExerciseRecord, student: int, url: str, client_id: str) -> bool:
