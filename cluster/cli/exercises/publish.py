@@ -181,7 +181,11 @@ def _print_version(version: Version) -> None:
         + f"; {number(version.total)} {'point' if version.total == 1 else 'points'}"
     )
     print_points(rubric)
-    verdicts = "no hidden test while it is sealed" if version.seal else "the names and verdicts of all tests"
+    verdicts = (
+        "the verdicts of visible tests (the others are sealed)"
+        if version.seal
+        else "the names and verdicts of all tests"
+    )
     click.echo(f"Students see {verdicts}, why visible tests fail, and:")
     rows = [("statement", f"{len(version.statement)} characters")] if version.statement else []
     for role, name in [*rows, *_list_public_files(version)] or [("no file", "")]:
