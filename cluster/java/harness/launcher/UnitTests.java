@@ -23,14 +23,33 @@ import jdk.internal.vm.annotation.Hidden;
  * Runs unit tests, and reports each step as it happens.
  *
  * <p>JUnit is a library of the host, which this class knows nothing of. The driver does ({@code harness/unit_tests}): the
- * node compiles it, sends it before the program, and a class loader of its own keeps it. The driver's loader has the
- * program's as its parent, so that the program can't name its classes.
+ * node compiles it, and sends it before the program. The launcher calls the constructor, perhaps {@link #warmUp}, and
+ * then {@link #run}.
+ *
+ * <p>The program under test runs in this JVM, and must not choose its own results. Hence these rules:
+ * <ul>
+ * <li>It can neither name nor replace the driver's classes ({@link DriverLoader}).
+ * <li>The node believes an event only with the run's nonce, a random number to which no object leads
+ *     ({@link EventSender}). What tests print needs none ({@link TestOutput}).
+ * <li>Its classes are loaded before it runs, so it can't rewrite their files. With protected tests, the directory
+ *     in which it writes is not on the class path either.
+ * </ul>
  */
 final class UnitTests {
     private static final String DRIVER = "javacluster.tests.Driver";
-    private static final String SAMPLE = "+javacluster.tests.Sample";
     private static final int BUFFER = 8192;
 
+    // The first character of each of the driver's arguments is its kind; Driver.java lists them all.
+    private static final String TEST_CLASS = "+";
+    private static final String PROTECTED = "!";
+    private static final String SECRET_DATA = "#";
+    private static final String SECRET_CODE = "$";
+
+    // The kinds of the records with what tests print, as in protocol.py.
+    private static final int TEST_STDOUT = 'O';
+    private static final int TEST_STDERR = 'P';
+
+    /** Takes the arguments, and the receiver of its events. */
     private final BiConsumer<String[], Consumer<byte[]>> driver;
 
     /** What the class path is from now on: that of the libraries comes first. */
@@ -47,7 +66,7 @@ final class UnitTests {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(order));
         List<String> libraries = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
-            libraries.add(new String(bytes(in), StandardCharsets.UTF_8));
+            libraries.add(new String(readBytes(in), StandardCharsets.UTF_8));
         }
         this.classPath = Libraries.classPath(libraries).concat(java.io.File.pathSeparator).concat(classPath);
         ClassLoader system = ClassLoader.getSystemClassLoader();
@@ -56,15 +75,16 @@ final class UnitTests {
         }
         Map<String, byte[]> classes = new HashMap<>();
         for (int count = in.readInt(); count > 0; count--) {
-            String name = new String(bytes(in), StandardCharsets.UTF_8).replace('/', '.');
-            classes.put(name, bytes(in));
+            String name = new String(readBytes(in), StandardCharsets.UTF_8).replace('/', '.');
+            classes.put(name, readBytes(in));
         }
         LineReader.install();
-        Class<?> type = new Own(system, classes).loadClass(DRIVER);
-        driver = (BiConsumer<String[], Consumer<byte[]>>) type.getConstructor(Supplier.class).newInstance(new Zone());
+        Class<?> type = new DriverLoader(system, classes).loadClass(DRIVER);
+        Object instance = type.getConstructor(Supplier.class).newInstance(new DefaultZone());
+        driver = (BiConsumer<String[], Consumer<byte[]>>) instance;
     }
 
-    private static byte[] bytes(DataInputStream in) throws IOException {
+    private static byte[] readBytes(DataInputStream in) throws IOException {
         byte[] bytes = new byte[in.readInt()];
         in.readFully(bytes);
         return bytes;
@@ -72,7 +92,7 @@ final class UnitTests {
 
     /** Whether the driver's arguments ask for protected tests. */
     static boolean isProtected(String[] arguments) {
-        return arguments.length > 0 && arguments[0].startsWith("!");
+        return arguments.length > 0 && arguments[0].startsWith(PROTECTED);
     }
 
     /** Returns the class path without its last element, where a program could write a class or a service file. */
@@ -93,7 +113,7 @@ final class UnitTests {
     /** Runs tests of our own once: JUnit's first use takes ten times as long as the next. */
     void warmUp() {
         try {
-            driver.accept(new String[] {SAMPLE}, told -> {});
+            driver.accept(new String[] {TEST_CLASS + "javacluster.tests.Sample"}, event -> {});
         } catch (Throwable failure) {
             // then the first tests report how it fails
         }
@@ -103,11 +123,13 @@ final class UnitTests {
      * Runs the tests that the arguments name, on this thread.
      *
      * @param classes names of all classes of the program: they are loaded before one of them can write another
+     * @param nonceHigh the first half of the nonce: numbers stay in the frames, where an array would be an object
      */
     @Hidden
-    void run(String[] arguments, Iterable<String> classes, long high, long low) throws Throwable {
+    void run(String[] arguments, Iterable<String> classes, long nonceHigh, long nonceLow) throws Throwable {
         for (String argument : arguments) {
-            boolean needsOpenHook = argument.startsWith("#") || argument.startsWith("$");
+            // The driver guards secret files through OpenHook, which is in this package.
+            boolean needsOpenHook = argument.startsWith(SECRET_DATA) || argument.startsWith(SECRET_CODE);
             if (needsOpenHook && UnitTests.class.getModule().isNamed()) {
                 Host.exportTo(UnitTests.class.getPackageName(), driver.getClass().getModule());
                 break;
@@ -121,22 +143,22 @@ final class UnitTests {
                 // whatever needs it fails, as with plain java
             }
         }
-        Teller teller = new Teller(high, low);
-        Thread thread = new Thread(null, teller, "results", 0, false);
+        EventSender sender = new EventSender(nonceHigh, nonceLow);
+        Thread thread = new Thread(null, sender, "results", 0, false);
         thread.setDaemon(true);
         thread.start();
-        teller.accept(null);  // it has taken the nonce once this returns
-        System.setOut(openStream('O'));
-        System.setErr(openStream('P'));
-        driver.accept(arguments, teller);
+        sender.accept(null);  // it has taken the nonce once this returns
+        System.setOut(openStream(TEST_STDOUT));
+        System.setErr(openStream(TEST_STDERR));
+        driver.accept(arguments, sender);
     }
 
     private static PrintStream openStream(int kind) {
-        return new PrintStream(new BufferedOutputStream(new Printed(kind), BUFFER), true, StandardCharsets.UTF_8);
+        return new PrintStream(new BufferedOutputStream(new TestOutput(kind), BUFFER), true, StandardCharsets.UTF_8);
     }
 
-    /** Reads the default time zone without loading one, if this class is part of {@code java.base}. */
-    private static final class Zone implements Supplier<TimeZone> {
+    /** Lets the driver read the default time zone without loading one, if this class is part of {@code java.base}. */
+    private static final class DefaultZone implements Supplier<TimeZone> {
         @Override
         public TimeZone get() {
             try {
@@ -148,11 +170,14 @@ final class UnitTests {
         }
     }
 
-    /** The driver's classes come from here even if the program has some of the same names. */
-    private static final class Own extends ClassLoader {
+    /**
+     * Defines the driver's classes, even if the program has some of the same names. The program's loader is its parent,
+     * so the driver sees the program, and the program does not see the driver.
+     */
+    private static final class DriverLoader extends ClassLoader {
         private final Map<String, byte[]> classes;
 
-        Own(ClassLoader parent, Map<String, byte[]> classes) {
+        DriverLoader(ClassLoader parent, Map<String, byte[]> classes) {
             super(parent);
             this.classes = classes;
         }
@@ -171,10 +196,10 @@ final class UnitTests {
     }
 
     /** Standard output or error of the tests: it goes the way of the results, so that each test has its own. */
-    private static final class Printed extends OutputStream {
+    private static final class TestOutput extends OutputStream {
         private final int kind;
 
-        Printed(int kind) {
+        TestOutput(int kind) {
             this.kind = kind;
         }
 
@@ -191,35 +216,37 @@ final class UnitTests {
     }
 
     /**
-     * Sends what the driver reports. Only the frames of its thread have the nonce: the driver is called by JUnit, and
-     * JUnit's objects lead to what it calls. It is no thread itself: any program can list the threads, and would report
-     * results of its own.
+     * Sends the driver's events from a thread of its own, as only the frames of that thread have the nonce. JUnit calls
+     * the driver, and the program can reach JUnit's objects, so no field may keep it. This is no thread itself: any
+     * program can list the threads, and would report results of its own.
      */
-    private static final class Teller implements Consumer<byte[]>, Runnable {
-        private long high;
-        private long low;
-        private byte[] told;
-        private boolean waits = true;
+    private static final class EventSender implements Consumer<byte[]>, Runnable {
+        private long nonceHigh;
+        private long nonceLow;
+        /** The event that is being sent; null for none. */
+        private byte[] pending;
+        /** True while the thread sends, and until it has erased the nonce's fields. Callers wait for false. */
+        private boolean isBusy = true;
 
-        Teller(long high, long low) {
-            this.high = high;
-            this.low = low;
+        EventSender(long nonceHigh, long nonceLow) {
+            this.nonceHigh = nonceHigh;
+            this.nonceLow = nonceLow;
         }
 
         @Override
         public void run() {
-            byte[] head = Launcher.headOf(high, low);
-            high = low = 0;
+            byte[] head = Launcher.headOf(nonceHigh, nonceLow);
+            nonceHigh = nonceLow = 0;
             while (true) {
                 byte[] next;
                 synchronized (this) {
-                    told = null;
-                    waits = false;
+                    pending = null;
+                    isBusy = false;
                     notifyAll();
-                    while (!waits) {
-                        sleep();
+                    while (!isBusy) {
+                        awaitChange();
                     }
-                    next = told;
+                    next = pending;
                 }
                 if (next != null) {
                     Launcher.tell(head, next);
@@ -232,14 +259,14 @@ final class UnitTests {
         public void accept(byte[] event) {
             boolean interrupted = Thread.interrupted();
             synchronized (this) {
-                while (waits) {
-                    interrupted |= sleep();
+                while (isBusy) {
+                    interrupted |= awaitChange();
                 }
-                told = event;
-                waits = true;
+                pending = event;
+                isBusy = true;
                 notifyAll();
-                while (waits) {
-                    interrupted |= sleep();
+                while (isBusy) {
+                    interrupted |= awaitChange();
                 }
             }
             if (interrupted) {
@@ -248,7 +275,7 @@ final class UnitTests {
         }
 
         /** Returns whether the thread was interrupted, which ends no waiting here. */
-        private boolean sleep() {
+        private boolean awaitChange() {
             try {
                 wait();
                 return false;
