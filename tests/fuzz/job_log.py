@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from cluster.api.job_log import Correlation, JobQuery, clean_text, decode_line
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.routes.job_lines import format_job_line
+from cluster.gateway.routes.context import format_job_line
 from cluster.wire.jobs import JobResult, Verdict
 from tests.fuzz.target import Target, require
 

@@ -13,7 +13,7 @@ from cluster.api.job_log import NO_CORRELATION
 from cluster.core.effects import Respond, StreamProgress
 from cluster.core.events import RequestArrived
 from cluster.gateway.core_bridge import CoreBridge, SubmitOptions, ignore_cancellation
-from cluster.gateway.routes.job_lines import format_job_line
+from cluster.gateway.routes.context import format_job_line
 from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.sharding.transfer_table import RECHECK_S

@@ -8,7 +8,7 @@ from cluster.api.schemas import TestInput as Input
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.rubric import Item
 from cluster.teaching.scoring.points.rubric import TestId as UnitId
-from cluster.teaching.scoring.published.early_timeouts import disclose_timeout
+from cluster.teaching.scoring.published.grader import disclose_timeout
 from cluster.teaching.scoring.tasks.task import Task, TaskKind
 from cluster.wire.jobs import TimedOutTest
 from tests.support.exercise_world import build_version
