@@ -20,8 +20,6 @@ interface Project {
   java: string;
   /** Only if the project came from a folder or an archive. */
   layout?: Layout;
-  /** The names of the files that the browser could not store. */
-  missing?: string[];
   /** The files that can be restored, the latest last. No link, download or request has them. */
   deleted?: ProjectFile[];
 }

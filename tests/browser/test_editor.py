@@ -133,7 +133,7 @@ def test_closing_brackets_are_added_and_one_that_the_file_lacks_can_be_typed(pag
     page.load({"A.java": "class A {\n    void a() {\n\n}"})
     page.focus_editor()
     page.press(Keys.DOWN, Keys.DOWN, 'b("c', Keys.END, ";", Keys.ENTER, "}")
-    assert page.code().split() == 'class A { void a() { b("c"); } }'.split()
+    assert " ".join(page.code().split()) == 'class A { void a() { b("c"); } }'
 
 
 def test_keys_of_altgr_and_of_a_composition_are_left_to_the_browser_and_ctrl_s_is_not(page: Playground):

@@ -151,6 +151,18 @@ def test_a_full_database_causes_a_warning_and_loses_nothing_while_the_page_is_op
     assert [files for files in read_stored(page) if "Mine" in files[0]] == [[MINE]]
 
 
+@pytest.mark.lengthy
+def test_a_browser_that_forbids_storage_warns_and_keeps_the_list_until_the_page_closes(strict_browser, url):
+    strict_browser.get(url)
+    page = Playground(strict_browser)
+    page.get("#java")
+    page.paste(MINE)
+    page.example("An exception")
+    page.wait_for("#notice.error", "can't store this project")
+    page.open_project("Hello")
+    assert page.code() == MINE
+
+
 def test_the_projects_of_local_storage_move_into_the_list_once(browser, url):
     def project(name: str, **fields: object) -> dict[str, object]:
         return {"files": [{"name": f"{name}.java", "text": f"class {name} {{ }}"}], **fields}
@@ -168,7 +180,8 @@ def test_the_projects_of_local_storage_move_into_the_list_once(browser, url):
         "program": {"source": "class First { }"},
     }
     clear_storage(browser, url)
-    script = """for (const [key, value] of Object.entries(arguments[0])) localStorage[key] = JSON.stringify(value);
+    script = """for (const [key, value] of Object.entries(arguments[0]))
+            localStorage[key] = JSON.stringify(value);
         sessionStorage['javacluster:project'] = JSON.stringify(arguments[1])"""
     browser.execute_script(script, stored | others, project("Tab"))
     browser.get(url)

@@ -12,8 +12,8 @@ const resultOf = (request) =>
 /** @type {IDBDatabase | undefined} */
 let database;
 
-/** Open the database, and return its entries.
- * @returns {Promise<ProjectEntry[]>} */
+/** Open the database, and return its entries; null if there is none.
+ * @returns {Promise<ProjectEntry[] | null>} */
 export async function readEntries() {
   try {
     const request = indexedDB.open("javacluster", 1);
@@ -22,7 +22,7 @@ export async function readEntries() {
     database.onversionchange = () => database?.close();
     return await resultOf(database.transaction(STORE).objectStore(STORE).getAll());
   } catch {
-    return [];
+    return null;
   }
 }
 

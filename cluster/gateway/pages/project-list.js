@@ -26,7 +26,8 @@ export class ProjectList extends EventTarget {
   #refused = new Map();
   /** @type {Promise<unknown>} */
   #writing = Promise.resolve();
-  #tabs = new BroadcastChannel("javacluster:projects");
+  /** @type {BroadcastChannel | undefined} */
+  #tabs;
 
   /** @param {string} framedLink the query and the fragment of a frame that has its own projects, or empty */
   constructor(framedLink) {
@@ -35,10 +36,13 @@ export class ProjectList extends EventTarget {
   }
 
   async read() {
-    this.#apply({ removed: [], added: await readEntries() });
+    const stored = await readEntries();
+    this.#apply({ removed: [], added: stored ?? [] });
+    // A browser that forbids storage may forbid channels too.
+    if (stored) this.#tabs = new BroadcastChannel("javacluster:projects");
+    this.#tabs?.addEventListener("message", ({ data }) => this.#follow(data));
     const { added, forget } = listOldProjects(parseProject);
     if (added.length && (await this.#change({ removed: added.map(({ key }) => key), added }))) forget();
-    this.#tabs.onmessage = ({ data }) => this.#follow(data);
   }
 
   /** A reload gives each tab its own project. A new tab gets the newest one, but prefers the user's to a link's. */
@@ -104,7 +108,7 @@ export class ProjectList extends EventTarget {
     const change = { removed: removed.flatMap((key) => this.#refused.get(key) ?? key), added };
     this.#apply({ removed, added });
     const writing = writeEntries(change).then((isStored) => {
-      if (isStored) this.#tabs.postMessage(change);
+      if (isStored) this.#tabs?.postMessage(change);
       else for (const { key } of added) this.#refused.set(key, change.removed);
       return isStored;
     });
