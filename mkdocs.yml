@@ -64,6 +64,7 @@ nav:
       - Write a statement: teach/statements.md
       - Grade more than your tests: teach/more-points.md
       - Grade an exam with protected tests: teach/exams.md
+      - Mark by hand, and seal results: teach/marking.md
       - Run a contest: teach/contest.md
       - Use an exercise in Moodle: teach/moodle.md
       - Runnable code on a course page: teach/embed.md

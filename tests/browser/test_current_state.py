@@ -56,6 +56,7 @@ def test_the_gradebook_shows_and_edits_the_rules_of_the_students_course(browser,
     assert re.findall(rf"{group.name}|All others|209\d,", page.text("#rules")) == [
         *(group.name, "2099,", "All others", "2097,")
     ]
+    assert page.violations() == []
     page.click("Rules")
     page.click("All others")
     page.wait_for("dialog h2", "Rules for all others")

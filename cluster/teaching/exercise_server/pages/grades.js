@@ -23,7 +23,7 @@ import { count } from "./text.js";
 /** @param {StudentView} view */
 export function drawRules(view) {
   const { rules, student, attempts_left: left, points_max, manual = {}, grade, comment, history } = view;
-  const parts = Object.entries(manual).map(([name, maximum]) => `${formatPoints(maximum)} for ${name}`);
+  const parts = Object.entries(manual).map(([name, maximum]) => `${name} (up to ${formatPoints(maximum)})`);
   const allowed = left === null ? "Any number" : `${left} of ${rules.attempts} left`;
   const change = history?.at(-1);
   return drawFacts([
