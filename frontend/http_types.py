@@ -19,7 +19,6 @@ from cluster.config import GatewaySettings
 from cluster.gateway.routes.openapi import document
 from cluster.gateway.routes.route import Route
 from cluster.limits import HIGHEST
-from cluster.teaching.exercise_server.routes.openapi import describe_api
 from frontend.packages import HERE, BuildError
 
 OUTPUT = HERE / "http.d.ts"
@@ -54,13 +53,12 @@ def generate(modules: Path) -> None:
 def _read_schemas() -> dict[str, Any]:
     """Return the schemas of all responses, with the fields that the gateway always sends as required."""
     routes = list(_list_routes())
-    part = describe_api(GatewaySettings())
-    described = json.loads(document(HIGHEST, GatewaySettings(), routes, parts=[part]))
+    described = json.loads(document(HIGHEST, GatewaySettings(), routes))
     operations = (each for item in described["paths"].values() for each in item.values())
     waiting = _REFERENCE.findall(
         json.dumps([each["responses"] for each in operations if "responses" in each])
     )
-    always_sent = dict(_list_always_sent(msgspec.inspect.multi_type_info([*list_types(routes), *part.types])))
+    always_sent = dict(_list_always_sent(msgspec.inspect.multi_type_info(list_types(routes))))
     schemas: dict[str, Any] = {}
     while waiting:
         if (name := waiting.pop()) not in schemas:

@@ -120,7 +120,7 @@ class GatewaySite(NodeSite):
             gateway.limits_max,
             gateway.settings,
             self.routes(),
-            parts=[extension.describe() for extension in self.extensions],
+            {name: schema for each in self.extensions for name, schema in each.variables.items()},
             needs_tokens=gateway.access.needed,
         )
 

@@ -20,7 +20,7 @@ from cluster.cli import main as command_line
 from cluster.config import GatewaySettings
 from cluster.gateway.routes.openapi import document
 from cluster.limits import HIGHEST
-from cluster.teaching.exercise_server.routes.openapi import describe_api
+from cluster.teaching.exercise_server.extension import Exercises
 from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import access_readings, database_readings, https_readings, store_readings
 from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
@@ -70,8 +70,7 @@ clients, peers and workers have metrics of programs, and all nodes have metrics 
 def http_page() -> str:
     """Every path of `/openapi.json` with its parameters and answers, and every schema."""
     routes = list(Gateway().resource.site.routes())
-    exercises = describe_api(GatewaySettings())
-    described = json.loads(document(HIGHEST, GatewaySettings(), routes, parts=[exercises]))
+    described = json.loads(document(HIGHEST, GatewaySettings(), routes, Exercises.variables))
     parts = [
         GENERATED,
         "# HTTP reference\n",
@@ -85,7 +84,7 @@ def http_page() -> str:
                 parts.extend(_operation(path, method, operations[method], shared))
     parts.append("## Schemas\n")
     schemas = described["components"]["schemas"]
-    parents = {kind.__name__: kind.__base__.__name__ for kind in (*list_types(routes), *exercises.types)}
+    parents = {kind.__name__: kind.__base__.__name__ for kind in list_types(routes)}
     for name, schema in schemas.items():
         parent = parents.get(name, "")
         parts.extend(_schema(name, schema, parent if parent in schemas else "", schemas))

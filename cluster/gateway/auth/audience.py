@@ -7,8 +7,6 @@ their refusals, so the handler verifies the one that it has declared.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import partial, update_wrapper
-from typing import Any
 
 import attrs
 
@@ -38,22 +36,3 @@ OPERATORS_OR_TOKENS = Audience(TOKENS.schemes)
 
 PUBLIC = Audience({})
 """Everybody. The handler names no job, tenant or person to a caller without a credential."""
-
-LINKS = Audience({})
-"""The holders of links. The handler verifies the link, or a token in its place."""
-
-
-def public(endpoint: Any) -> Any:
-    """Admit everybody to one of `Extension.endpoints`."""
-    return _declare(endpoint, PUBLIC)
-
-
-def for_links(endpoint: Any) -> Any:
-    """Admit the holders of links to one of `Extension.endpoints`."""
-    return _declare(endpoint, LINKS)
-
-
-def _declare(endpoint: Any, audience: Audience) -> Any:
-    declared = update_wrapper(partial(endpoint), endpoint)
-    vars(declared)["audience"] = audience
-    return declared

@@ -38,7 +38,7 @@ from cluster.gateway.parsing.run_request import decode_json, json_of, program_of
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
-from cluster.gateway.routes.openapi_parts import ASSIST_HEADERS, describe_response
+from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.limits import Limits
@@ -60,8 +60,9 @@ BYTES_PER_QUERY = 32 * 1024
 
 _AFTER_LINE_END = re.compile(r"(?<=\n)|(?<=\r)(?!\n)")
 
-FOUND_DIAGNOSTICS = describe_response("The diagnostics.", DiagnosticsResponse, headers=ASSIST_HEADERS)
-FOUND_COMPLETIONS = describe_response("The completions.", CompletionsResponse, headers=ASSIST_HEADERS)
+_HEADERS = {BUSY_HEADER: "`true` while the cluster is busy, and otherwise absent: ask less often."}
+FOUND_DIAGNOSTICS = describe_response("The diagnostics.", DiagnosticsResponse, headers=_HEADERS)
+FOUND_COMPLETIONS = describe_response("The completions.", CompletionsResponse, headers=_HEADERS)
 _QUERY = {"to": PROGRAMS, "errors": (429, 503), "query": {}}
 
 

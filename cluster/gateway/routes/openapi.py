@@ -25,8 +25,6 @@ from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, NOT_FOR_UNIT_T
 from cluster.gateway.problems import JSON, Reply, encode_line
 from cluster.gateway.routes.openapi_parts import (
     STRING,
-    TEMPLATE,
-    ApiPart,
     Description,
     describe_body,
     describe_problem,
@@ -47,6 +45,7 @@ _SOURCE = rf"\{SOURCE_ENDING}$"
 _REQUESTS = (assist.DiagnosticsRequest, assist.CompletionsRequest, RunRequest, JobAsked, BatchedJob)
 """The types that `_complete` needs, whichever routes are on."""
 
+_TEMPLATE = "#/components/schemas/{name}"
 _DOCUMENT = describe_response("OpenAPI 3.1.", {JSON: {"type": "object"}})
 _BODY_ERRORS = (400, 413, 415, 422)
 
@@ -89,7 +88,6 @@ def document(
     settings: GatewaySettings,
     routes: Iterable[Route] = (),
     variables: Description = MappingProxyType({}),
-    parts: Sequence[ApiPart] = (),
     *,
     needs_tokens: bool = True,
 ) -> bytes:
@@ -115,20 +113,17 @@ def document(
             operation["security"] = [{name: []} for name in credentials]
             if each.to is PROGRAMS and not needs_tokens:
                 operation["security"].append({})
-    for part in parts:
-        described |= part.paths
-        schemes |= part.schemes
     types: list[type] = [*_REQUESTS]
 
     def refer(kind: type) -> dict[str, str]:
         types.append(kind)
-        return {"$ref": TEMPLATE.format(name=kind.__name__)}
+        return {"$ref": _TEMPLATE.format(name=kind.__name__)}
 
     paths = msgspec.to_builtins(described, enc_hook=refer)
     if bare_source := paths.get(COMPILE_AND_RUN):
         (content,) = bare_source["post"]["requestBody"]["content"].values()
         content["schema"]["maxLength"] = settings.source_bytes
-    _schemas, components = msgspec.json.schema_components(types, ref_template=TEMPLATE)
+    _schemas, components = msgspec.json.schema_components(types, ref_template=_TEMPLATE)
     _complete(components, limits, settings)
     return encode_line(
         {

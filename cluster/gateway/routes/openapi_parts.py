@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Any
 
-import attrs
-
-from cluster.api.assist import BUSY_HEADER
 from cluster.api.schemas import Problem
 from cluster.gateway.problems import JSON, PROBLEM
 
@@ -20,8 +17,6 @@ BYTES = "application/octet-stream"
 
 STRING = {"type": "string"}
 FLAG = {"type": "integer", "minimum": 0, "maximum": 1}
-
-TEMPLATE = "#/components/schemas/{name}"
 
 STATUS_TEXTS = {
     400: "The request is malformed.",
@@ -40,44 +35,6 @@ STATUS_TEXTS = {
     503: "The cluster is overloaded or has no leader or worker, or the job was cancelled: see `Retry-After`.",
     504: "The job passed its deadline.",
 }
-
-ASSIST_HEADERS = {BUSY_HEADER: "`true` while the cluster is busy, and otherwise absent: ask less often."}
-
-
-@attrs.frozen
-class ApiPart:
-    """An extension's part of the description.
-
-    Attributes:
-        types: those of its bodies.
-        schemes: its own credentials, which it needs also where the gateway needs no token.
-    """
-
-    paths: Mapping[str, Any] = attrs.field(factory=dict)
-    types: Sequence[type] = ()
-    schemes: Mapping[str, Any] = attrs.field(factory=dict)
-
-
-def describe_operation(
-    name: str,
-    summary: str,
-    answers: dict[str, Any],
-    problems: Iterable[int] = (),
-    body: dict[str, Any] | None = None,
-    parameters: list[dict[str, Any]] | None = None,
-    *,
-    guarded: bool = False,
-) -> dict[str, Any]:
-    """Describe a method of a path; `guarded` if it takes a token."""
-    described = {str(status): describe_problem(status)[str(status)] for status in problems}
-    operation: dict[str, Any] = {"operationId": name, "summary": summary, "responses": answers | described}
-    if body is not None:
-        operation["requestBody"] = body
-    if parameters:
-        operation["parameters"] = parameters
-    if guarded:
-        operation["security"] = [{"bearer": []}]
-    return operation
 
 
 def describe_response(
@@ -124,13 +81,3 @@ def list_of(kind: type) -> dict[str, Any]:
 def up_to(largest: int) -> dict[str, Any]:
     """Return the schema of a parameter that `query_parameters.integer` reads."""
     return {"type": "integer", "minimum": 0, "maximum": largest}
-
-
-def describe_raw(text: str, *kinds: str) -> Any:
-    """Describe a response of `describe_operation` without a schema."""
-    return describe_response(text, *kinds)["200"]
-
-
-def describe_parameter(where: str, name: str, schema: Description, required: bool = False) -> dict[str, Any]:
-    """Describe a parameter in a path, a query or a header."""
-    return {"in": where, "name": name, "required": required, "schema": schema}

@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
-from functools import wraps
 
 import attrs
 
 from twisted.web.server import Request
 
-from cluster.api.authoring import AUTHORING, FOLDER_DRAFTS
-from cluster.api.drafts import DRAFT
-from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, PAGE, RUN
-from cluster.api.gradebook import COURSE_PAGE, COURSES, OFFERS, TEACHER_LINKS
+from cluster.api.authoring import AUTHORING
+from cluster.api.exercises import EXERCISES
+from cluster.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.routes.openapi_parts import ApiPart
+from cluster.gateway.routes.route import VARIABLE, Route, routes_of
 from cluster.teaching.exercise_server.lti.http_client import Fetch
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.lti.service import Lti
@@ -28,22 +24,17 @@ from cluster.teaching.exercise_server.routes.acceptance_routes import Acceptance
 from cluster.teaching.exercise_server.routes.attachment_route import AttachmentRoute
 from cluster.teaching.exercise_server.routes.authoring_routes import AuthoringRoutes
 from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
-from cluster.teaching.exercise_server.routes.course_routes import COURSE, CourseRoutes
+from cluster.teaching.exercise_server.routes.course_routes import CourseRoutes
+from cluster.teaching.exercise_server.routes.declarations import VARIABLES
 from cluster.teaching.exercise_server.routes.draft_routes import DraftRoutes
-from cluster.teaching.exercise_server.routes.folder_draft_routes import FOLDER_DRAFT, FolderDraftRoutes
-from cluster.teaching.exercise_server.routes.gradebook_routes import COMMENTS, GRADEBOOK, GradebookRoutes
+from cluster.teaching.exercise_server.routes.folder_draft_routes import FolderDraftRoutes
+from cluster.teaching.exercise_server.routes.gradebook_routes import GradebookRoutes
 from cluster.teaching.exercise_server.routes.link_routes import LinkRoutes
-from cluster.teaching.exercise_server.routes.openapi import describe_api
-from cluster.teaching.exercise_server.routes.owner_routes import KEPT_FILES, OwnerRoutes
-from cluster.teaching.exercise_server.routes.page_routes import (
-    EXERCISE_PAGE,
-    OWN_COURSE_PAGE,
-    PACKAGE,
-    PageRoutes,
-)
-from cluster.teaching.exercise_server.routes.regrade_routes import REGRADE, RegradeRoutes
-from cluster.teaching.exercise_server.routes.student_routes import ATTEMPT, StudentRoutes
-from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE, TeacherRoutes
+from cluster.teaching.exercise_server.routes.owner_routes import OwnerRoutes
+from cluster.teaching.exercise_server.routes.page_routes import PACKAGE, PageRoutes
+from cluster.teaching.exercise_server.routes.regrade_routes import RegradeRoutes
+from cluster.teaching.exercise_server.routes.student_routes import StudentRoutes
+from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
 from cluster.teaching.exercise_server.routes.term_routes import TermRoutes
 from cluster.teaching.exercise_server.routes.trials import TrialRoutes
 from cluster.teaching.exercise_server.service.catalog import Catalog
@@ -57,44 +48,15 @@ from cluster.teaching.exercise_server.service.unreachable import UnreachableData
 from cluster.telemetry.metrics import Reading
 from cluster.telemetry.readings import exercise_readings, quota_readings
 
-VARIABLES = (
-    (re.compile(f"^{EXERCISES}/[^/<]+"), EXERCISE),
-    (re.compile(f"^{COURSES}/[^/<]+"), COURSE),
-    (re.compile(f"^{FOLDER_DRAFTS}/[^/<]+"), FOLDER_DRAFT),
-    (re.compile("(?<=<exercise>/courses/)[^/<]+"), "<course>"),
-    (re.compile("(?<=>/students/)[^/<]+"), "<student>"),
-    (re.compile("(?<=/attempts/)[^/<]+"), "<number>"),
-    (re.compile("(?<=/student/attachments/)[^/<]+"), "<attachment>"),
-    (re.compile(f"^{PAGE}/[^/<]+"), EXERCISE_PAGE),
-    (re.compile(f"^{COURSE_PAGE}/[^/<]+"), OWN_COURSE_PAGE),
-)
-"""The ids in paths, and what replaces them in metrics and logs."""
-
-QUERY_PARAMETERS = {
-    ("POST", ATTEMPTS): ("wait", "until_timeout"),
-    ("GET", ATTEMPT): ("wait", "until_timeout"),
-    ("GET", GRADEBOOK): ("course", "export"),
-    ("GET", COURSE): ("export",),
-    ("GET", COMMENTS): ("course",),
-    ("GET", f"{EXERCISE}/task"): ("course",),
-    ("GET", KEPT_FILES): ("course",),
-    ("DELETE", FOLDER_DRAFT): ("revision",),
-    ("POST", REGRADE): ("course", "all"),
-    **{(method, REGRADE): ("course",) for method in ("GET", "PATCH", "DELETE")},
-    **{("POST", path): () for path in (RUN, DIAGNOSTICS, COMPLETIONS, DRAFT)},
-}
-
 
 class Exercises(Extension):
     """The exercises of a gateway. Grading starts and stops with its jobs."""
 
     variables = VARIABLES
-    query_parameters = QUERY_PARAMETERS
     page_packages = (PACKAGE,)
 
     def __init__(self, context: RouteContext, fetch: Fetch) -> None:
         """`fetch` calls learning platforms."""
-        self._settings = context.settings
         self.catalog = Catalog(context.jobs, context.limits_max.cpu_s)
         self.runner = Runner(context)
         self.students = Students(context)
@@ -116,11 +78,11 @@ class Exercises(Extension):
             AcceptanceRoutes(context, self._teachers, self.queue),
             LinkRoutes(context, self._teachers, self.students),
         )
-        self._routes = (
+        self._trials = TrialRoutes(context, self.students, self.catalog, self.runner)
+        self._student_routes = (
             StudentRoutes(context, self.students, self.catalog, self.runner, self.queue),
             AttachmentRoute(self.students, self.catalog),
             DraftRoutes(context, self.students, self.catalog),
-            TrialRoutes(context, self.students, self.catalog, self.runner),
         )
         self.lti = Lti(context, fetch)
         sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
@@ -136,35 +98,37 @@ class Exercises(Extension):
             self._quota,
         )
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        for routes in (*self._teacher_routes, *self._routes):
-            for path, method, endpoint in routes.endpoints():
-                yield path, method, self._wait_for_key(endpoint, is_teachers=routes in self._teacher_routes)
-        yield from self.lti.endpoints()
-        yield from PageRoutes().endpoints()
+    def routes(self) -> Iterable[Route]:
+        for each in routes_of(*self._teacher_routes):
+            yield self._mount(each, is_teachers=True)
+        for each in (*routes_of(*self._student_routes), *self._trials.routes()):
+            yield self._mount(each, is_teachers=False)
+        yield from self.lti.routes()
+        yield from routes_of(PageRoutes())
 
-    def _wait_for_key(self, endpoint: Endpoint, *, is_teachers: bool) -> Endpoint:
-        """Let the requests to a gateway that is starting wait until it can check their credentials."""
+    def _mount(self, declared: Route, *, is_teachers: bool) -> Route:
+        """Let the requests to a gateway that is starting wait until it can check their credentials.
 
-        @wraps(endpoint)
+        Each of these routes has a rate and needs the store, and each id in a path may be unknown.
+        """
+
         async def handle(request: Request, **variables: str) -> Reply | None:
             self.students.record_arrival(request)
             request.is_background = is_teachers  # type: ignore[attr-defined]  # `BoundedRequest` has it
             await self.students.load_key()
-            return await endpoint(request, **variables)
+            return await declared.handler(request, **variables)
 
-        return handle
+        errors = (429, 503, 404) if VARIABLE.search(declared.path) else (429, 503)
+        return attrs.evolve(declared, handler=handle, errors=(*declared.errors, *errors))
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS, OFFERS, f"{AUTHORING}/")
         return (
             *map(self._teachers.guard, paths),
-            *(route for routes in self._routes for route in routes.guarded_routes()),
+            *(route for routes in self._student_routes for route in routes.guarded_routes()),
+            *self._trials.guarded_routes(),
             *self.lti.guarded_routes(),
         )
-
-    def describe(self) -> ApiPart:
-        return describe_api(self._settings)
 
     def list_store_warnings(self) -> Iterable[str]:
         return tuple(filter(None, (self._quota.warning, self._unreachable.warning)))

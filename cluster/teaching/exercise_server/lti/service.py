@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Iterable
 from functools import partial
 from http import HTTPStatus
 from urllib.parse import urlencode
 
+import attrs
+
 from twisted.web.server import Request
 
 from cluster.errors import Unavailable
-from cluster.gateway.auth.audience import public
+from cluster.gateway.auth.audience import PUBLIC
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, bearer
 from cluster.gateway.jobs.jobs import shielded, unavailable
@@ -19,6 +21,7 @@ from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_of,
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.query_parameters import preferred
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.requests import address_of, body_of
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
@@ -57,18 +60,9 @@ class Lti:
         }
         self.sender = GradeSender(context, gradebooks)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (path, method, public(partial(self._serve, handle)))
-            for path, method, handle in (
-                (LOGIN, "GET", self._login),
-                (LOGIN, "POST", self._login),
-                (LAUNCH, "POST", self._launch),
-                ("/lti/keys", "GET", self._show_key_set),
-                ("/lti/key.pem", "GET", self._show_pem),
-                ("/lti/canvas.json", "GET", self._show_canvas_configuration),
-            )
-        )
+    def routes(self) -> Iterable[Route]:
+        """Return the routes. They have no names, as LTI's specification describes them."""
+        return (attrs.evolve(each, handler=partial(self._serve, each.handler)) for each in routes_of(self))
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (
@@ -89,7 +83,7 @@ class Lti:
         self._context.access.spend_own(caller, "LTI requests", RATE, BURST)
         return caller
 
-    async def _serve(self, handle: Callable[[Request, ToolKey], Awaitable[Reply]], request: Request) -> Reply:
+    async def _serve(self, handle: Endpoint, request: Request) -> Reply | None:
         """Report errors as a page or as text, because people read them."""
         try:
             if getattr(request, "caller", None) is None:
@@ -100,15 +94,20 @@ class Lti:
             is_browser = preferred(request, "text/plain", "text/html") == "text/html"
             return render_refusal(problem) if is_browser else _refuse(problem)
 
+    @route("GET", "/lti/keys", to=PUBLIC)
     async def _show_key_set(self, _request: Request, key: ToolKey) -> Reply:
         return line_reply({"keys": [key.jwk]})
 
+    @route("GET", "/lti/key.pem", to=PUBLIC)
     async def _show_pem(self, _request: Request, key: ToolKey) -> Reply:
         return Reply(HTTPStatus.OK, key.pem)
 
+    @route("GET", "/lti/canvas.json", to=PUBLIC)
     async def _show_canvas_configuration(self, _request: Request, key: ToolKey) -> Reply:
         return line_reply(canvas.describe_tool(self._url + LOGIN, self._url + LAUNCH, key.jwk))
 
+    @route("GET", LOGIN, to=PUBLIC)
+    @route("POST", LOGIN, to=PUBLIC)
     async def _login(self, request: Request, key: ToolKey) -> Reply:
         """Send the browser to the platform for an ID token. Nothing is stored, as anyone may ask."""
         sent = body_of(request) if request.method == b"POST" else request.uri.partition(b"?")[2]
@@ -134,6 +133,7 @@ class Lti:
         location = f"{url}{'&' if '?' in url else '?'}{urlencode(query)}"
         return Reply(HTTPStatus.SEE_OTHER, headers={"Location": location})
 
+    @route("POST", LAUNCH, to=PUBLIC)
     async def _launch(self, request: Request, key: ToolKey) -> Reply:
         """Take a platform's launch, or the code that an instructor has entered on the page of a launch."""
         form = messages.parse_form(body_of(request))

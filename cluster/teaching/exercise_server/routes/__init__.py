@@ -1,1 +1,1 @@
-"""The endpoints of exercises and courses, with their OpenAPI descriptions."""
+"""The endpoints of exercises and courses."""

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
-from functools import partial
+from collections.abc import Callable, Iterator
 from http import HTTPStatus
 
 import attrs
@@ -14,11 +13,11 @@ from cluster.api.drafts import DraftAcceptance, ReviewedDraft
 from cluster.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.api.schema_errors import quoted
 from cluster.api.times import format_time
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT, Rendering
 from cluster.teaching.exercise_server.service import unsubmitted
 from cluster.teaching.exercise_server.service.documents import parse_number
@@ -45,12 +44,35 @@ class AcceptanceRoutes:
         self._teachers = teachers
         self._queue = queue
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        for path, find in ((STUDENT_DRAFT, _find_latest), (PUNCTUAL_DRAFT, _find_punctual)):
-            yield path, "GET", for_links(partial(self.show, find))
-            yield path, "POST", for_links(partial(self.accept, find))
+    @route("GET", STUDENT_DRAFT, "getDraft", ReviewedDraft, to=TEACHERS)
+    async def show(self, request: Request, exercise: str, student: str) -> Reply:
+        """Show a student's draft."""
+        return await self._show(_find_latest, request, exercise, student)
 
-    async def show(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
+    @route("POST", STUDENT_DRAFT, "acceptDraft", AttemptSummary, DraftAcceptance, to=TEACHERS, errors=(409,))
+    async def accept(self, request: Request, exercise: str, student: str) -> Reply:
+        """Grade a student's draft as an attempt."""
+        return await self._accept_draft(_find_latest, request, exercise, student)
+
+    @route("GET", PUNCTUAL_DRAFT, "getPunctualDraft", ReviewedDraft, to=TEACHERS)
+    async def show_punctual(self, request: Request, exercise: str, student: str) -> Reply:
+        """Show the last draft from before the student's deadline."""
+        return await self._show(_find_punctual, request, exercise, student)
+
+    @route(
+        "POST",
+        PUNCTUAL_DRAFT,
+        "acceptPunctualDraft",
+        AttemptSummary,
+        DraftAcceptance,
+        to=TEACHERS,
+        errors=(409,),
+    )
+    async def accept_punctual(self, request: Request, exercise: str, student: str) -> Reply:
+        """Grade the last draft from before the student's deadline."""
+        return await self._accept_draft(_find_punctual, request, exercise, student)
+
+    async def _show(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Return a student's draft, with the warnings about accepting it."""
         teacher = self._teachers.authenticate(request)
         number = parse_number(student)
@@ -66,7 +88,7 @@ class AcceptanceRoutes:
             request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
         )
 
-    async def accept(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
+    async def _accept_draft(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Store a student's draft as an attempt with the draft's time, whatever the rules allow now."""
         teacher, asked = await self._teachers.read(request, DraftAcceptance)
         number = parse_number(student)

@@ -8,11 +8,11 @@ from http import HTTPStatus
 from twisted.web.server import Request
 
 from cluster.api.exercises import ATTACHMENTS
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.problems import HttpProblem, Reply
-from cluster.gateway.routes.endpoint import Endpoint
-from cluster.gateway.routes.openapi_parts import BYTES
+from cluster.gateway.routes.openapi_parts import BYTES, describe_response
+from cluster.gateway.routes.route import route
+from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS
 from cluster.teaching.exercise_server.service import rules
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.students import DOWNLOADS, Students
@@ -38,14 +38,12 @@ class AttachmentRoute:
         self._students = students
         self._catalog = catalog
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((ATTACHMENT, "GET", for_links(self.download)),)
-
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return ()
 
+    @route("GET", ATTACHMENT, "getAttachment", describe_response("The file.", BYTES), to=STUDENT_LINKS)
     async def download(self, request: Request, attachment: str) -> Reply:
-        """Return a file of the current version by its SHA-256."""
+        """Download an image or a handout of the statement, by its `data-attachment`."""
         credential = self._students.authenticate(request, DOWNLOADS)
         session = await self._students.open_session(credential)
         exercise = session.exercise

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from functools import partial
 from http import HTTPStatus
 from typing import TypeVar
@@ -19,13 +19,15 @@ from cluster.errors import ConfigError
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import describe_response
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import correlation_of
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.readers.programs import CheckPrograms
+from cluster.teaching.exercise_server.routes.declarations import describe_publication
 from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
 from cluster.teaching.exercise_server.service.authors import check_revision, name_revision
 from cluster.teaching.exercise_server.service.runner import Runner
@@ -38,6 +40,7 @@ from cluster.teaching.scoring.templates import KINDS, read_template
 AskedT = TypeVar("AskedT", bound=Asked)
 
 ZIP = "application/zip"
+_PUBLISHED = describe_publication(api.PublishedFolder)
 
 
 class AuthoringRoutes:
@@ -58,26 +61,21 @@ class AuthoringRoutes:
         self._readers = readers
         self.checkers = Readers(context)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (api.AUTHORING, "GET", self.show_limits),
-            (api.FOLDERS, "POST", self.open_folder),
-            (api.SETTINGS, "POST", self.change_settings),
-            (api.STATEMENTS, "POST", self.preview_statement),
-            (api.PUBLICATIONS, "POST", self.publish),
-            (api.ARCHIVES, "POST", self.pack_folder),
-        )
-
+    @route("GET", api.AUTHORING, "getAuthoringLimits", api.AuthoringLimits)
     async def show_limits(self, request: Request) -> Reply:
-        """Return the templates and limits, if the caller may use the other endpoints."""
+        """List the templates and a folder's limits.
+
+        It responds only if the caller may use the other endpoints.
+        """
         tenant = self._teachers.authenticate(request).tenant
         has_platform = any(each.tenant == tenant for each in self._context.settings.lti.platforms)
         return line_reply(
             api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX, has_platform)
         )
 
+    @route("POST", api.FOLDERS, "openFolder", api.OpenedFolder, api.FolderAsked)
     async def open_folder(self, request: Request) -> Reply:
-        """Return the files of a template, a zip file or a folder, with their roles."""
+        """Open a template, a zip file or a folder."""
         teacher, asked = await self._teachers.read(request, api.FolderAsked)
         if [asked.template, asked.archive, asked.folder].count(UNSET) != 2:
             raise invalid("$", "send exactly one of `template`, `archive` and `folder`")
@@ -95,8 +93,9 @@ class AuthoringRoutes:
         opened = await self._readers.perform(teacher.tenant, task, api.OpenedFolder)
         return await self._context.offload(request, MIB, partial(line_reply, opened))
 
+    @route("POST", api.SETTINGS, "changeSettings", api.SettingsText, api.SettingsChange)
     async def change_settings(self, request: Request) -> Reply:
-        """Return the text and the values of an assignment.yml after some changes."""
+        """Read or change an assignment.yml."""
         teacher, asked = await self._teachers.read(request, api.SettingsChange)
         task = messages.ChangeSettings(asked)
         try:
@@ -105,16 +104,21 @@ class AuthoringRoutes:
             raise invalid("$.changes", "a number is too large") from error
         return line_reply(await self._readers.perform(teacher.tenant, task, api.SettingsText))
 
+    @route("POST", api.STATEMENTS, "previewStatement", api.StatementPreview, api.StatementAsked)
     async def preview_statement(self, request: Request) -> Reply:
-        """Render a statement, as the gateway does for students."""
+        """Render a statement."""
         teacher, asked = await self._teachers.read(request, api.StatementAsked)
         if len(asked.markdown) > STATEMENT_MAX:
             raise invalid("$.markdown", f"a statement may have {STATEMENT_MAX} characters")
         task = messages.PreviewStatement(asked)
         return line_reply(await self._readers.perform(teacher.tenant, task, api.StatementPreview))
 
+    @route("POST", api.PUBLICATIONS, "publishFolder", _PUBLISHED, api.FolderPublication, errors=(409,))
     async def publish(self, request: Request) -> Reply:
-        """Verify a folder as `javacluster publish` does, and store its version with its files."""
+        """Check and publish a folder.
+
+        It is verified as by `javacluster publish`, and its version is stored with its files.
+        """
         teacher, asked = await self._teachers.read(request, api.FolderPublication)
         await self._check(request, partial(check_folder, asked.folder))
         check_earlier = partial(check_revision, asked.name, revision=asked.revision)
@@ -140,8 +144,9 @@ class AuthoringRoutes:
         published = api.PublishedFolder(exercise, revision, checked.report)
         return await self._context.offload(request, MIB, partial(line_reply, published, status))
 
+    @route("POST", api.ARCHIVES, "packFolder", describe_response("A zip file.", ZIP), api.ArchiveAsked)
     async def pack_folder(self, request: Request) -> Reply:
-        """Return a folder as a zip file."""
+        """Pack a folder."""
         teacher, asked = await self._teachers.read(request, api.ArchiveAsked)
         await self._check(request, partial(check_folder, asked.folder))
         packed = await self._readers.perform(teacher.tenant, messages.PackFolder(asked.folder), bytes)

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from twisted.web.server import Request
 
 from cluster.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
+from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENTS
 from cluster.teaching.exercise_server.service.adoption import adopt, find_extent
 from cluster.teaching.exercise_server.service.departures import (
@@ -36,15 +34,20 @@ class ClassRoutes:
         self._jobs = context.jobs
         self._teachers = teachers
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (f"{COURSE}/students", "PATCH", for_links(self.change_students)),
-            (f"{COURSE}/exercises", "PATCH", for_links(self.remove_exercise)),
-            (STUDENTS, "PATCH", self.erase),
-        )
-
+    @route(
+        "PATCH",
+        f"{COURSE}/students",
+        "changeStudents",
+        ClassChange,
+        StudentsChange,
+        to=TEACHERS,
+        errors=(403, 409),
+    )
     async def change_students(self, request: Request, course: str) -> Reply:
-        """Adopt, drop, readmit or erase students of a course. An archived one allows only erasure."""
+        """Adopt, drop, readmit or erase students.
+
+        An archived course allows only erasure.
+        """
         teacher, asked = await self._teachers.read(request, StudentsChange)
         local = self._jobs.now()
 
@@ -76,8 +79,17 @@ class ClassRoutes:
             return await self._delete(*planned, is_dry_run=asked.dry_run)
         return line_reply(await self._teachers.on_course(teacher, course, change, is_preview=asked.dry_run))
 
+    @route(
+        "PATCH",
+        f"{COURSE}/exercises",
+        "removeExercise",
+        ClassChange,
+        ExerciseRemoval,
+        to=TEACHERS,
+        errors=(403, 409),
+    )
     async def remove_exercise(self, request: Request, course: str) -> Reply:
-        """Remove an exercise from a course."""
+        """Remove an exercise from the course."""
         teacher, asked = await self._teachers.read(request, ExerciseRemoval)
 
         def plan(engine: Engine, record: CourseRecord) -> tuple[ClassChange, Deletion]:
@@ -90,8 +102,9 @@ class ClassRoutes:
         planned = await self._teachers.on_course(teacher, course, plan, is_preview=True)
         return await self._delete(*planned, is_dry_run=asked.dry_run)
 
+    @route("PATCH", STUDENTS, "eraseStudents", ClassChange, Erasure)
     async def erase(self, request: Request, exercise: str) -> Reply:
-        """Erase students of an exercise who are in no course."""
+        """Erase students who are in no course."""
         teacher, asked = await self._teachers.read(request, Erasure)
 
         def plan(scope: Scope) -> tuple[ClassChange, Deletion]:

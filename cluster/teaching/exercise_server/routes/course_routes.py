@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container
 from functools import partial
 from http import HTTPStatus
 
@@ -21,14 +21,16 @@ from cluster.api.gradebook import (
     CourseList,
     CourseStudent,
     CourseTable,
+    CourseView,
     Score,
 )
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import FLAG
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
+from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHERS
 from cluster.teaching.exercise_server.routes.gradebook_routes import ROW_BYTES, Rendering, wants_export
 from cluster.teaching.exercise_server.service.adoption import count_adoptable
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Sign
@@ -61,19 +63,12 @@ class CourseRoutes:
         self._teachers = teachers
         self._students = students
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (COURSES, "POST", self.create),
-            (COURSES, "GET", self.list_courses),
-            (COURSE, "GET", for_links(self.show)),
-            (COURSE, "DELETE", self.delete),
-            (f"{COURSE}/students", "POST", for_links(self.enrol)),
-            (f"{COURSE}/students/<student>", "DELETE", self.revoke),
-            (OWN_COURSE, "GET", for_links(self.show_own)),
-        )
-
+    @route("POST", COURSES, "createCourse", Course, CourseAsked)
     async def create(self, request: Request) -> Reply:
-        """Return the tenant's class list of this name, which is created if necessary."""
+        """Create a course.
+
+        If the tenant has a class list of this name, that one is returned.
+        """
         teacher, asked = await self._teachers.read(request, CourseAsked)
 
         def create(engine: Engine, _now: float) -> Course:
@@ -84,8 +79,9 @@ class CourseRoutes:
 
         return line_reply(await self._teachers.transact(create))
 
+    @route("GET", COURSES, "listCourses", CourseList)
     async def list_courses(self, request: Request) -> Reply:
-        """List the tenant's courses."""
+        """List your courses."""
         tenant = self._teachers.authenticate(request).tenant
 
         def read(engine: Engine, _now: float) -> CourseList:
@@ -94,15 +90,17 @@ class CourseRoutes:
 
         return line_reply(await self._teachers.transact(read, Lane.REPORTS))
 
+    @route("GET", COURSE, "getCourse", CourseTable, to=TEACHERS, errors=(400,), query={"export": FLAG})
     async def show(self, request: Request, course: str) -> Reply:
-        """Return the grades of the term."""
+        """Show the grades of all its exercises."""
         teacher = self._teachers.authenticate(request)
         tabulate = partial(self._tabulate, teacher, with_export=wants_export(request))
         rendering = await self._teachers.on_course(teacher, course, tabulate, is_reading=True)
         return await self._context.offload(request, *rendering)
 
+    @route("DELETE", COURSE, "deleteCourse", Course)
     async def delete(self, request: Request, course: str) -> Reply:
-        """Delete a course with its students and their attempts."""
+        """Delete it with its students' attempts."""
         teacher = self._teachers.authenticate(request)
 
         def plan(engine: Engine, _now: float) -> tuple[Course, Deletion]:
@@ -113,8 +111,14 @@ class CourseRoutes:
         await self._teachers.delete(deletion)
         return line_reply(described)
 
+    @route(
+        "POST", f"{COURSE}/students", "enrolInCourse", CourseTable, Enrolments, to=TEACHERS, errors=(403, 409)
+    )
     async def enrol(self, request: Request, course: str) -> Reply:
-        """Add students, and list all with their links. A teacher's link adds and gets only new ones."""
+        """Give students links for the course.
+
+        All students are listed with their links. A teacher's link adds and gets only new ones.
+        """
         teacher, asked = await self._teachers.read(request, Enrolments)
 
         def enrol(engine: Engine, record: CourseRecord) -> Rendering:
@@ -138,8 +142,9 @@ class CourseRoutes:
 
         return await self._context.offload(request, *await self._teachers.on_course(teacher, course, enrol))
 
+    @route("DELETE", f"{COURSE}/students/<student>", "revokeInCourse", CourseTable)
     async def revoke(self, request: Request, course: str, student: str) -> Reply:
-        """Invalidate a student's credentials for the course and its exercises."""
+        """Invalidate a student's credentials in the course."""
         teacher = self._teachers.authenticate(request)
         number = parse_number(student)
 
@@ -151,8 +156,9 @@ class CourseRoutes:
 
         return await self._context.offload(request, *await self._teachers.on_course(teacher, course, revoke))
 
+    @route("GET", OWN_COURSE, "getOwnCourse", CourseView, to=STUDENT_LINKS)
     async def show_own(self, request: Request) -> Reply:
-        """Return a student's exercises, with their deadlines, grades and credentials."""
+        """Show the exercises of your course's link."""
         credential = self._students.authenticate_member(request)
         return line_reply(await self._students.read_course(credential))
 

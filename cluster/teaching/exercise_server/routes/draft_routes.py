@@ -14,14 +14,14 @@ from twisted.web.server import Request
 
 from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.errors import ConfigError, Unavailable
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of
 from cluster.gateway.store.engine import Engine
+from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, STUDENT_LINKS
 from cluster.teaching.exercise_server.service import unsubmitted
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids
@@ -60,21 +60,33 @@ class DraftRoutes:
         self._students = students
         self._catalog = catalog
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((DRAFT, "GET", for_links(self.show)), (DRAFT, "POST", for_links(self.save)))
-
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (self._students.guard(DRAFT, DRAFTS),)
 
+    @route("GET", DRAFT, "getOwnDraft", StoredDraft, to=STUDENT_LINKS, errors=(403,))
     async def show(self, request: Request) -> Reply:
-        """Return the student's draft."""
+        """Show your draft."""
         record = await self._students.read(self._students.authenticate(request, READS), _read, None)
         if record is None:
             return line_reply(StoredDraft())
         return await self._context.offload(request, len(record.data), partial(_describe, record))
 
+    @route(
+        "POST",
+        DRAFT,
+        "saveOwnDraft",
+        StoredDraft,
+        DraftAsked,
+        to=STUDENT_LINKS,
+        errors=(403, 409, 411),
+        query={},
+        headers=RECEIPT_HEADER,
+    )
     async def save(self, request: Request) -> Reply:
-        """Store a draft, unless it would replace one that its client has not seen."""
+        """Store your draft. It uses no attempt.
+
+        It may not replace a draft that its client has not seen.
+        """
         credential = self._students.authenticate(request, DRAFTS)
         body = body_of(request)
         self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)

@@ -12,8 +12,9 @@ from twisted.web.server import Request
 from cluster.api import authoring as api
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import STRING
 from cluster.gateway.routes.query_parameters import argument
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teachers
@@ -29,21 +30,15 @@ class FolderDraftRoutes:
         self._context = context
         self._teachers = teachers
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (api.FOLDER_DRAFTS, "GET", self.list_drafts),
-            (FOLDER_DRAFT, "GET", self.show),
-            (FOLDER_DRAFT, "PUT", self.save),
-            (FOLDER_DRAFT, "DELETE", self.delete),
-        )
-
+    @route("GET", api.FOLDER_DRAFTS, "listFolderDrafts", api.FolderDraftList)
     async def list_drafts(self, request: Request) -> Reply:
-        """List the tenant's drafts."""
+        """List your drafts."""
         tenant = self._teachers.authenticate(request).tenant
         return await self._teachers.transact(lambda engine, _now: _list(engine.execute, tenant), Lane.REPORTS)
 
+    @route("GET", FOLDER_DRAFT, "getFolderDraft", api.FolderDraft)
     async def show(self, request: Request, draft: str) -> Reply:
-        """Return a draft's content."""
+        """Return unpublished work."""
         tenant = self._teachers.authenticate(request).tenant
         _check_id(draft)
         found = await self._teachers.transact(
@@ -53,8 +48,12 @@ class FolderDraftRoutes:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such draft")
         return await self._context.offload(request, len(found.content), partial(line_reply, found))
 
+    @route("PUT", FOLDER_DRAFT, "saveFolderDraft", api.FolderDraftList, api.FolderDraftChange, errors=(409,))
     async def save(self, request: Request, draft: str) -> Reply:
-        """Store a draft, unless that would replace a revision that the sender has not seen."""
+        """Keep unpublished work.
+
+        It may not replace a revision that the sender has not seen.
+        """
         teacher, asked = await self._teachers.read(request, api.FolderDraftChange)
         _check_id(draft)
 
@@ -71,8 +70,19 @@ class FolderDraftRoutes:
 
         return await self._teachers.transact(write)
 
+    @route(
+        "DELETE",
+        FOLDER_DRAFT,
+        "deleteFolderDraft",
+        api.FolderDraftList,
+        errors=(409,),
+        query={"revision": STRING},
+    )
     async def delete(self, request: Request, draft: str) -> Reply:
-        """Delete a draft, unless it has another revision than the query names."""
+        """Discard unpublished work.
+
+        It must have the revision that the query names.
+        """
         tenant = self._teachers.authenticate(request).tenant
         _check_id(draft)
         revision = argument(request, b"revision")

@@ -12,20 +12,22 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import STUDENTS_MAX, Enrolments, Exercise, Student, StudentList
+from cluster.api.exercises import STUDENTS_MAX, Attempt, Enrolments, Exercise, Student, StudentList
 from cluster.api.gradebook import (
     AdjustmentsAsked,
+    CommentList,
     Gradebook,
     GradebookRow,
     MarkedAttempt,
     MarksAsked,
     StudentDetails,
 )
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.query_parameters import integer
+from cluster.gateway.routes.route import route
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
 from cluster.teaching.exercise_server.service.catalog import Catalog
@@ -87,21 +89,9 @@ class GradebookRoutes:
         self._students = students
         self._catalog = catalog
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (STUDENTS, "POST", self.enrol),
-            (STUDENTS, "GET", for_links(self.list_students)),
-            (STUDENT, "GET", for_links(self.show_student)),
-            (STUDENT, "PATCH", for_links(self.adjust)),
-            (STUDENT, "DELETE", self.revoke),
-            (f"{STUDENT}/attempts/<number>", "GET", for_links(self.attempt)),
-            (f"{STUDENT}/attempts/<number>/marks", "PATCH", for_links(self.mark)),
-            (COMMENTS, "GET", for_links(self.show_comments)),
-            (GRADEBOOK, "GET", for_links(self.show_gradebook)),
-        )
-
+    @route("POST", STUDENTS, "enrol", StudentList, Enrolments, errors=(409,))
     async def enrol(self, request: Request, exercise: str) -> Reply:
-        """Add the students of a class list, and list all with their personal links."""
+        """Give students personal links."""
         teacher, asked = await self._teachers.read(request, Enrolments)
 
         def enrol(scope: Scope) -> None:
@@ -118,6 +108,7 @@ class GradebookRoutes:
         await self._teachers.on_exercise(teacher, exercise, enrol)
         return await self._respond_with_list(request, teacher, exercise)
 
+    @route("GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, query=IN_COURSE)
     async def list_students(self, request: Request, exercise: str) -> Reply:
         """List the students with their grades."""
         teacher = self._teachers.authenticate(request)
@@ -129,8 +120,9 @@ class GradebookRoutes:
         rendering = await self._teachers.on_exercise(teacher, exercise, self._list, course, is_reading=True)
         return await self._context.offload(request, *rendering)
 
+    @route("DELETE", STUDENT, "revokeStudent", StudentList)
     async def revoke(self, request: Request, exercise: str, student: str) -> Reply:
-        """Invalidate a student's credentials, and list all students.
+        """Invalidate a student's credentials.
 
         A member of a class list loses those for the whole course, whose link would give this one out again.
         """
@@ -147,8 +139,9 @@ class GradebookRoutes:
         await self._teachers.on_exercise(teacher, exercise, revoke)
         return await self._respond_with_list(request, teacher, exercise)
 
+    @route("GET", STUDENT, "getStudent", StudentDetails, to=TEACHERS)
     async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
-        """Return a student with the attempts and the history of the grade."""
+        """Show a student's attempts, and the changes of the grade."""
         teacher = self._teachers.authenticate(request)
         number = parse_number(student)
         return line_reply(
@@ -157,8 +150,9 @@ class GradebookRoutes:
             )
         )
 
+    @route("PATCH", STUDENT, "adjustStudent", StudentDetails, AdjustmentsAsked, to=TEACHERS, errors=(409,))
     async def adjust(self, request: Request, exercise: str, student: str) -> Reply:
-        """Change a student's deadline, attempts, manual points or comment."""
+        """Set a student's deadline, attempts, manual points or comment."""
         teacher, asked = await self._teachers.read(request, AdjustmentsAsked)
         number = parse_number(student)
 
@@ -178,8 +172,9 @@ class GradebookRoutes:
             await self._teachers.on_exercise(teacher, exercise, adjust, is_reading=bool(asked.dry_run))
         )
 
+    @route("GET", f"{STUDENT}/attempts/<number>", "getAttempt", Attempt, to=TEACHERS)
     async def attempt(self, request: Request, exercise: str, student: str, number: str) -> Reply:
-        """Return an attempt with its files, and with the details of hidden tests."""
+        """Show an attempt with its files and all details."""
         teacher = self._teachers.authenticate(request)
         owner = parse_number(student)
         wanted = parse_number(number)
@@ -202,8 +197,17 @@ class GradebookRoutes:
             request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
         )
 
+    @route(
+        "GET",
+        GRADEBOOK,
+        "getGradebook",
+        Gradebook,
+        to=TEACHERS,
+        errors=(400,),
+        query=IN_COURSE | {"export": FLAG},
+    )
     async def show_gradebook(self, request: Request, exercise: str) -> Reply:
-        """Return the students by the tests."""
+        """Show the students by the tests."""
         teacher = self._teachers.authenticate(request)
         with_export = wants_export(request)
 
@@ -253,8 +257,17 @@ class GradebookRoutes:
             for at, each in by_number.items()
         )
 
+    @route(
+        "PATCH",
+        f"{STUDENT}/attempts/<number>/marks",
+        "markAttempt",
+        MarkedAttempt,
+        MarksAsked,
+        to=TEACHERS,
+        errors=(409,),
+    )
     async def mark(self, request: Request, exercise: str, student: str, number: str) -> Reply:
-        """Change the points and comments that people have given an attempt."""
+        """Give an attempt points and line comments."""
         teacher, asked = await self._teachers.read(request, MarksAsked)
         owner = parse_number(student)
         wanted = parse_number(number)
@@ -268,8 +281,9 @@ class GradebookRoutes:
 
         return line_reply(await self._teachers.on_exercise(teacher, exercise, mark))
 
+    @route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, errors=(400,), query=IN_COURSE)
     async def show_comments(self, request: Request, exercise: str) -> Reply:
-        """Return the line comments that markers have used."""
+        """List earlier line comments."""
         teacher = self._teachers.authenticate(request)
         course = select_course(request)
         return line_reply(

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Iterable
 from datetime import UTC, datetime
 from http import HTTPStatus
 
@@ -22,12 +21,12 @@ from cluster.api.gradebook import (
     TeacherLinkAsked,
     TeacherView,
 )
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
+from cluster.teaching.exercise_server.routes.declarations import TEACHER_LINKS_ONLY
 from cluster.teaching.exercise_server.service.credentials import OfferCredential, TeacherCredential
 from cluster.teaching.exercise_server.service.documents import read_course
 from cluster.teaching.exercise_server.service.students import Students
@@ -47,15 +46,9 @@ class LinkRoutes:
         self._teachers = teachers
         self._students = students
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (TEACHER_LINKS, "POST", self.create),
-            (OFFERS, "POST", self.offer),
-            (TEACHER, "GET", for_links(self.show)),
-        )
-
+    @route("POST", TEACHER_LINKS, "createTeacherLink", TeacherLink, TeacherLinkAsked, errors=(404,))
     async def create(self, request: Request) -> Reply:
-        """Return a link for an exercise or a course of the tenant."""
+        """Get a link to the teacher's page."""
         teacher, asked = await self._teachers.read(request, TeacherLinkAsked)
         exercise = asked.exercise or ""
         course = asked.course or ""
@@ -70,8 +63,12 @@ class LinkRoutes:
         )
         return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
 
+    @route("POST", OFFERS, "createOffer", Offer, OfferAsked, errors=(404,))
     async def offer(self, request: Request) -> Reply:
-        """Return a code for exercises of the tenant. Nothing is stored until an instructor enters it."""
+        """Offer exercises to a learning platform's course.
+
+        The response has a code. Nothing is stored until an instructor enters it.
+        """
         teacher, asked = await self._teachers.read(request, OfferAsked)
         offered = tuple(dict.fromkeys(asked.exercises))
 
@@ -83,8 +80,9 @@ class LinkRoutes:
         code = OfferCredential(offered, secrets.token_hex(ID_DIGITS // 2), int(self._jobs.now()) + OFFER_S)
         return line_reply(Offer(self._students.sign(code), datetime.fromtimestamp(code.expires, UTC)))
 
+    @route("GET", TEACHER, "getTeacherView", TeacherView, to=TEACHER_LINKS_ONLY)
     async def show(self, request: Request) -> Reply:
-        """Return the exercises that the request's link opens."""
+        """Show what your link opens."""
         teacher = self._teachers.authenticate(request)
         if (link := teacher.link) is None:
             raise self._teachers.refuse_link()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from datetime import UTC, datetime
 from functools import partial
 from http import HTTPStatus
@@ -15,12 +14,13 @@ from cluster.api.reader_messages import PlanClass
 from cluster.errors import ConfigError
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.authors import name_revision
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
@@ -51,16 +51,12 @@ class OwnerRoutes:
         self._students = students
         self._readers = readers
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (KEPT_FILES, "GET", self.show_files),
-            (f"{EXERCISE}/name", "PUT", self.rename),
-            (f"{EXERCISE}/trials", "POST", self.create_trial),
-            (f"{COURSE}/class-lists", "POST", self.plan_class),
-        )
-
+    @route("GET", KEPT_FILES, "getKeptFiles", KeptFiles, errors=(409,), query=IN_COURSE)
     async def show_files(self, request: Request, exercise: str) -> Reply:
-        """Return the folder of the newest version, or of a course's version."""
+        """Return the kept files, with the solution.
+
+        They are those of the newest version, or of a course's version.
+        """
         teacher = self._teachers.authenticate(request)
         course = select_course(request)
 
@@ -73,8 +69,12 @@ class OwnerRoutes:
         stored = await self._teachers.transact(read, Lane.REPORTS)
         return await self._context.offload(request, MIB, partial(_describe_files, *stored))
 
+    @route("PUT", f"{EXERCISE}/name", "renameExercise", NewName, NewName, errors=(409,))
     async def rename(self, request: Request, exercise: str) -> Reply:
-        """Give an exercise another name, which no other exercise of the tenant has."""
+        """Change an exercise's name.
+
+        No other exercise of the tenant may have that name.
+        """
         teacher, asked = await self._teachers.read(request, NewName)
 
         def write(engine: Engine, _now: float) -> None:
@@ -87,8 +87,9 @@ class OwnerRoutes:
         await self._teachers.transact(write)
         return line_reply(asked)
 
+    @route("POST", f"{EXERCISE}/trials", "createTrial", TrialLink)
     async def create_trial(self, request: Request, exercise: str) -> Reply:
-        """Return a credential with which the teacher sees and solves the exercise as a student does."""
+        """Get a link to try it as a student."""
         teacher = self._teachers.authenticate(request)
         await self._teachers.transact(
             lambda engine, _now: self._teachers.find_exercise(engine, teacher, exercise), Lane.REPORTS
@@ -97,8 +98,9 @@ class OwnerRoutes:
         credential = self._students.sign(Credential(exercise, PRACTICE, TRIAL, expires))
         return line_reply(TrialLink(credential, datetime.fromtimestamp(expires, UTC)))
 
+    @route("POST", f"{COURSE}/class-lists", "planClass", ClassListPlan, ClassListAsked)
     async def plan_class(self, request: Request, course: str) -> Reply:
-        """Return the enrolments of a class list. Nothing is stored."""
+        """Read a class list, and store nothing."""
         teacher, asked = await self._teachers.read(request, ClassListAsked)
 
         def read(engine: Engine, _now: float) -> PlanClass:

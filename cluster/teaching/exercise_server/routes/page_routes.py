@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
 from http import HTTPStatus
 
 from twisted.web.server import Request
 
 from cluster.api.exercises import ID_DIGITS, PAGE
 from cluster.api.gradebook import COURSE_PAGE, TEACHER_PAGE
-from cluster.gateway.auth.audience import public
+from cluster.gateway.auth.audience import PUBLIC
 from cluster.gateway.problems import HttpProblem, Reply
-from cluster.gateway.routes.assets import prepare_page, read_pages
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.assets import WEB_PAGE, prepare_page, read_pages
+from cluster.gateway.routes.route import route
 
 PACKAGE = "cluster.teaching.exercise_server"
 
@@ -30,23 +29,27 @@ class PageRoutes:
     def __init__(self) -> None:
         self._files = read_pages(PACKAGE)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (EXERCISE_PAGE, "GET", public(self.exercise)),
-            (OWN_COURSE_PAGE, "GET", public(self.course)),
-            (TEACHER_PAGE, "GET", public(self.teacher)),
-        )
-
+    @route("GET", EXERCISE_PAGE, "exercisePage", WEB_PAGE, to=PUBLIC, errors=(404,))
     async def exercise(self, _request: Request, exercise: str) -> Reply:
-        """Return the students' page of an exercise."""
+        """Show the students' page. It reads the credential from the link's fragment."""
         _require_id(exercise, "an exercise")
         return prepare_page(self._files["exercise.html"], _ANY_FRAME)
 
+    @route("GET", OWN_COURSE_PAGE, "coursePage", WEB_PAGE, to=PUBLIC, errors=(404,))
     async def course(self, _request: Request, course: str) -> Reply:
-        """Return the students' list of exercises."""
+        """Show a student's course page. It reads the credential from the link's fragment."""
         _require_id(course, "a course")
         return prepare_page(self._files["course.html"], _ANY_FRAME)
 
+    @route(
+        "GET",
+        TEACHER_PAGE,
+        "teacherPage",
+        WEB_PAGE,
+        to=PUBLIC,
+        summary="Show the teacher's page. It reads the credential from the link's fragment. "
+        "Without one, it asks for the token.",
+    )
     async def teacher(self, _request: Request) -> Reply:
         """Return the teacher's page."""
         return prepare_page(self._files["teach.html"], _ANY_FRAME)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from http import HTTPStatus
 from typing import Literal
 
@@ -14,11 +14,12 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import StudentGrade
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.query_parameters import integer
+from cluster.gateway.routes.route import route
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
 from cluster.teaching.exercise_server.routes.gradebook_routes import ROW_BYTES, Rendering
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service import regrading
@@ -50,16 +51,20 @@ class RegradeRoutes:
         self._teachers = teachers
         self._queue = queue
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (REGRADE, "POST", for_links(self.start)),
-            (REGRADE, "GET", for_links(self.show)),
-            (REGRADE, "PATCH", for_links(self.confirm)),
-            (REGRADE, "DELETE", for_links(self.discard)),
-        )
-
+    @route(
+        "POST",
+        REGRADE,
+        "startRegrade",
+        Regrade,
+        to=TEACHERS,
+        errors=(400, 409),
+        query=IN_COURSE | {"all": FLAG},
+    )
     async def start(self, request: Request, exercise: str) -> Reply:
-        """Queue the attempts that an older version has graded, and those without points; or all."""
+        """Grade the attempts of older versions again, or with `all=1` all. No grade changes yet.
+
+        Attempts without points are always queued.
+        """
         teacher = self._teachers.authenticate(request)
         everything = bool(integer(request, b"all", 0, 1))
 
@@ -72,12 +77,26 @@ class RegradeRoutes:
 
         return await self._change(request, teacher, exercise, start)
 
+    @route("GET", REGRADE, "getRegrade", Regrade, to=TEACHERS, query=IN_COURSE)
     async def show(self, request: Request, exercise: str) -> Reply:
-        """Return the progress, and who gains and loses."""
+        """Show the progress, and who gains and loses."""
         return await self._show(request, self._teachers.authenticate(request), exercise)
 
+    @route(
+        "PATCH",
+        REGRADE,
+        "confirmRegrade",
+        Regrade,
+        RegradeConfirmation,
+        to=TEACHERS,
+        errors=(409,),
+        query=IN_COURSE,
+    )
     async def confirm(self, request: Request, exercise: str) -> Reply:
-        """Apply the new results. Any gateway of the store continues if this one dies."""
+        """Apply the new results.
+
+        Any gateway of the store continues if this one dies.
+        """
         teacher, asked = await self._teachers.read(request, RegradeConfirmation)
 
         def confirm(scope: Scope) -> None:
@@ -95,8 +114,9 @@ class RegradeRoutes:
 
         return await self._change(request, teacher, exercise, confirm)
 
+    @route("DELETE", REGRADE, "discardRegrade", Regrade, to=TEACHERS, errors=(409,), query=IN_COURSE)
     async def discard(self, request: Request, exercise: str) -> Reply:
-        """Delete the new results that are not applied."""
+        """Discard the new results."""
         teacher = self._teachers.authenticate(request)
         return await self._change(
             request, teacher, exercise, lambda scope: regrades.discard(scope.engine.execute, scope.selection)

@@ -13,18 +13,20 @@ import msgspec
 from twisted.web.server import Request
 
 from cluster.api.exercises import ATTEMPTS, STUDENT, Attempt, GradeChange, StudentView, SubmittedFiles
+from cluster.api.schemas import KEY_CHARACTERS_MAX
 from cluster.core.shared.quota import Quota
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.jobs import WAIT_MAX_S
+from cluster.gateway.routes.openapi_parts import FLAG, STRING, describe_response, up_to
 from cluster.gateway.routes.query_parameters import integer
+from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of, correlation_of
 from cluster.gateway.store.engine import Engine
+from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, STUDENT_LINKS
 from cluster.teaching.exercise_server.service import rules
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
@@ -46,6 +48,11 @@ from cluster.teaching.exercise_server.store.attempts import StoredAttempt
 from cluster.teaching.scoring.gradebook.grades import is_late
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
+
+_WAITING = {"wait": up_to(WAIT_MAX_S), "until_timeout": FLAG}
+_HEADERS = {"Idempotency-Key": STRING | {"minLength": 1, "maxLength": KEY_CHARACTERS_MAX}, **RECEIPT_HEADER}
+_SUBMITTED = describe_response("Success.", Attempt)
+_SUBMITTED |= describe_response("The submission is stored, and is pending.", Attempt, status=202)
 
 POLLS_PER_S = 50
 """Reads of all waiting requests together. At a deadline, each student of a class has one."""
@@ -78,18 +85,12 @@ class StudentRoutes:
         self._waits = Quota(max(2, context.settings.connections_max // 2))
         self._practice = PracticeQuota()
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (STUDENT, "GET", for_links(self.show)),
-            (ATTEMPTS, "POST", for_links(self.submit)),
-            (ATTEMPT, "GET", for_links(self.attempt)),
-        )
-
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         return (self._students.guard(ATTEMPTS, PROGRAMS),)
 
+    @route("GET", STUDENT, "getOwnExercise", StudentView, to=STUDENT_LINKS)
     async def show(self, request: Request) -> Reply:
-        """Return the exercise, with the student's attempts."""
+        """Show the exercise of your link, and your attempts."""
         credential = self._students.authenticate(request, READS)
         session, standing, history = await self._students.read(credential, _read_overviews, None)
         exercise = session.exercise
@@ -121,8 +122,19 @@ class StudentRoutes:
             )
         return line_reply(view)
 
+    @route(
+        "POST",
+        ATTEMPTS,
+        "submit",
+        _SUBMITTED,
+        SubmittedFiles,
+        to=STUDENT_LINKS,
+        errors=(403, 409, 411),
+        query=_WAITING,
+        headers=_HEADERS,
+    )
     async def submit(self, request: Request) -> Reply:
-        """Store a submission, and respond once it is graded or `wait` seconds have passed."""
+        """Submit files; with `wait`, respond once they are graded."""
         credential = self._students.authenticate(request, PROGRAMS)
         body = body_of(request)
         key = key_of(request)
@@ -141,8 +153,9 @@ class StudentRoutes:
         attempt = msgspec.structs.replace(attempt, submission=None)
         return line_reply(attempt, status, {"Location": f"{ATTEMPTS}/{number}"})
 
+    @route("GET", ATTEMPT, "getOwnAttempt", Attempt, to=STUDENT_LINKS, errors=(400,), query=_WAITING)
     async def attempt(self, request: Request, number: str) -> Reply:
-        """Return an attempt as it is now, or once it is graded or `wait` seconds have passed."""
+        """Show one of your attempts; with `wait`, once it is graded."""
         credential = self._students.authenticate(request, READS)
         wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
         until_timeout = _is_until_timeout(request)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import operator
 import secrets
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
@@ -27,19 +27,20 @@ from cluster.api.exercises import (
     RulesAsked,
     RulesChange,
 )
-from cluster.api.gradebook import CourseRulesAsked
+from cluster.api.gradebook import CourseRulesAsked, Task
 from cluster.errors import ConfigError, Unavailable
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import STRING
 from cluster.gateway.routes.query_parameters import argument
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane, read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.limits import MIB
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS, describe_publication
 from cluster.teaching.exercise_server.service.adjustments import mark_extensions
 from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion, load_version
 from cluster.teaching.exercise_server.service.documents import Totals, describe_exercise, read_totals
@@ -66,6 +67,8 @@ from cluster.teaching.scoring.published.version import describe_task
 
 EXERCISE = f"{EXERCISES}/<exercise>"
 
+_PUBLISHED = describe_publication(Exercise)
+
 
 class TeacherRoutes:
     """The endpoints. No endpoint returns the content of an exercise."""
@@ -78,19 +81,9 @@ class TeacherRoutes:
         self._sign = students.sign
         self._catalog = catalog
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (EXERCISES, "POST", self.publish),
-            (EXERCISES, "GET", self.list_exercises),
-            (EXERCISE, "GET", for_links(self.show)),
-            (EXERCISE, "PATCH", for_links(self.change)),
-            (EXERCISE, "DELETE", self.delete),
-            (f"{EXERCISE}/task", "GET", self.show_task),
-            (f"{EXERCISE}/courses/<course>", "PATCH", for_links(self.change_in_course)),
-        )
-
+    @route("POST", EXERCISES, "publish", _PUBLISHED, Publication, errors=(409,))
     async def publish(self, request: Request) -> Reply:
-        """Store a new exercise, or a new version under the same id."""
+        """Publish an exercise, or a new version."""
         teacher, asked = await self._teachers.read(request, Publication)
         published = await self.store_version(request, teacher, asked)
         is_new = published.version == 1 and not asked.dry_run
@@ -197,8 +190,9 @@ class TeacherRoutes:
             raise content
         return content
 
+    @route("GET", EXERCISES, "listExercises", ExerciseList, query={"name": STRING})
     async def list_exercises(self, request: Request) -> Reply:
-        """List the tenant's exercises, or the one with a name."""
+        """List your exercises."""
         tenant = self._teachers.authenticate(request).tenant
         name = argument(request, b"name")
 
@@ -211,16 +205,21 @@ class TeacherRoutes:
         described = (describe_exercise(*each, self._sign, public_url) for each in found)
         return line_reply(ExerciseList(tuple([await self._catalog.review(each) for each in described])))
 
+    @route("GET", EXERCISE, "getExercise", Exercise, to=TEACHERS)
     async def show(self, request: Request, exercise: str) -> Reply:
-        """Return an exercise."""
+        """Show an exercise."""
         teacher = self._teachers.authenticate(request)
         described = await self._teachers.on_exercise(
             teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
         )
         return line_reply(await self._catalog.review(described))
 
+    @route("GET", f"{EXERCISE}/task", "getTask", Task, query=IN_COURSE)
     async def show_task(self, request: Request, exercise: str) -> Reply:
-        """Return the title and the students' files of a course's version, or of that for no course."""
+        """Show the title and the students' files.
+
+        They are those of a course's version, or of that for no course.
+        """
         teacher = self._teachers.authenticate(request)
         version = await self._teachers.on_exercise(
             teacher,
@@ -237,8 +236,9 @@ class TeacherRoutes:
             ) from error
         return line_reply(describe_task(loaded.version))
 
+    @route("PATCH", EXERCISE, "changeExercise", Exercise, RulesChange, to=TEACHERS, errors=(403,))
     async def change(self, request: Request, exercise: str) -> Reply:
-        """Change the rules of an exercise."""
+        """Change its rules, or close it."""
         teacher, asked = await self._teachers.read(request, RulesChange)
 
         def change(scope: Scope) -> Exercise:
@@ -257,8 +257,20 @@ class TeacherRoutes:
             await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
         )
 
+    @route(
+        "PATCH",
+        f"{EXERCISE}/courses/<course>",
+        "changeCourseRules",
+        Exercise,
+        CourseRulesAsked,
+        to=TEACHERS,
+        errors=(409,),
+    )
     async def change_in_course(self, request: Request, exercise: str, course: str) -> Reply:
-        """Change the rules of an exercise in one course. A token also adds it to a class list's course."""
+        """Change its rules in one course.
+
+        A token also adds the exercise to a class list's course.
+        """
         teacher, asked = await self._teachers.read(request, CourseRulesAsked)
         if asked.practice is not UNSET:
             raise invalid("$.practice", "the practice link belongs to no course: change the exercise")
@@ -290,8 +302,12 @@ class TeacherRoutes:
             await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
         )
 
+    @route("DELETE", EXERCISE, "deleteExercise", Exercise, errors=(409,))
     async def delete(self, request: Request, exercise: str) -> Reply:
-        """Delete an exercise with all its submissions, unless an archived course has it."""
+        """Delete it with all its submissions.
+
+        An exercise of an archived course is refused.
+        """
         teacher = self._teachers.authenticate(request)
 
         def select(execute: Execute) -> list[Selection]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import attrs
@@ -12,13 +11,13 @@ from msgspec.structs import replace
 from twisted.web.server import Request
 
 from cluster.api.gradebook import Course, CourseChange, CourseCopy, CourseCopyAsked
-from cluster.gateway.auth.audience import for_links
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
+from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.service import terms
 from cluster.teaching.exercise_server.service.documents import read_course
 from cluster.teaching.exercise_server.service.preview import open_change
@@ -35,11 +34,9 @@ class TermRoutes:
         self._jobs = context.jobs
         self._teachers = teachers
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return ((COURSE, "PATCH", for_links(self.change)), (f"{COURSE}/copies", "POST", self.copy))
-
+    @route("PATCH", COURSE, "changeCourse", Course, CourseChange, to=TEACHERS, errors=(403, 409))
     async def change(self, request: Request, course: str) -> Reply:
-        """Archive or unarchive a course."""
+        """Archive or unarchive it."""
         teacher, asked = await self._teachers.read(request, CourseChange)
         local = self._jobs.now()
 
@@ -58,8 +55,9 @@ class TermRoutes:
             await self._teachers.on_course(teacher, course, change, is_preview=bool(asked.dry_run))
         )
 
+    @route("POST", f"{COURSE}/copies", "copyCourse", CourseCopy, CourseCopyAsked, errors=(409,))
     async def copy(self, request: Request, course: str) -> Reply:
-        """Create a course with another's exercises, and with shifted times."""
+        """Copy it with shifted times, and without students."""
         teacher, asked = await self._teachers.read(request, CourseCopyAsked)
         try:
             zone = ZoneInfo(asked.zone)

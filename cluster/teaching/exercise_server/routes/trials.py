@@ -11,32 +11,54 @@ from twisted.web.server import Request
 
 from cluster.api import exercises as api
 from cluster.api.assist import CompletionsRequest, DiagnosticsRequest
-from cluster.api.schemas import RunRequest
-from cluster.gateway.auth.audience import for_links
+from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, bearer, qualify_tenant
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.run_request import decode_json, json_of
 from cluster.gateway.problems import HttpProblem, Reply
-from cluster.gateway.routes.assist import BYTES_PER_QUERY, Asker, AssistRoutes
+from cluster.gateway.routes.assist import (
+    BYTES_PER_QUERY,
+    FOUND_COMPLETIONS,
+    FOUND_DIAGNOSTICS,
+    Asker,
+    AssistRoutes,
+)
 from cluster.gateway.routes.connect import ConnectRoute
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.endpoint import Endpoint
+from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.responses import json_reply
+from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.routes.socket_session import SocketSessions
 from cluster.gateway.server.requests import address_of, body_of, correlation_of
+from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS
 from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion
 from cluster.teaching.exercise_server.service.credentials import Credential
 from cluster.teaching.exercise_server.service.rules import explain_unavailable
 from cluster.teaching.exercise_server.service.runner import Runner
 from cluster.teaching.exercise_server.service.students import PROGRAMS, QUERIES, Students
 
-_OWN_PATHS = {"getDiagnostics": api.DIAGNOSTICS, "getCompletions": api.COMPLETIONS}
 _OWN_SCHEMAS: dict[type, type[api.StudentSources]] = {
     DiagnosticsRequest: api.StudentSources,
     CompletionsRequest: api.StudentCursor,
 }
+_OPENED = describe_response("The WebSocket is open.", status=101)
+_QUERY = {"to": STUDENT_LINKS, "errors": (403, 411), "query": {}}
+
+
+class _StudentAssist(AssistRoutes):
+    """The endpoints for editors, at the students' paths."""
+
+    @route("POST", api.DIAGNOSTICS, "getOwnDiagnostics", FOUND_DIAGNOSTICS, api.StudentSources, **_QUERY)
+    async def diagnostics(self, request: Request) -> Reply:
+        """Return the errors and warnings of your files."""
+        return await super().diagnostics(request)
+
+    @route("POST", api.COMPLETIONS, "getOwnCompletions", FOUND_COMPLETIONS, api.StudentCursor, **_QUERY)
+    async def completions(self, request: Request) -> Reply:
+        """Return the names that may stand at a cursor in your files."""
+        return await super().completions(request)
 
 
 class _StudentSessions(SocketSessions):
@@ -69,21 +91,30 @@ class TrialRoutes:
         self._catalog = catalog
         self._runner = runner
         self._connect = ConnectRoute(context, _StudentSessions(context, students), self._read)
-        self._assist = AssistRoutes(context, self._admit_query)
+        self._assist = _StudentAssist(context, self._admit_query)
 
-    def endpoints(self) -> Iterable[tuple[str, str, Endpoint]]:
-        return (
-            (api.RUN, "POST", for_links(self.run)),
-            (api.CONNECT, "GET", for_links(self._connect.connect)),
-            *((_OWN_PATHS[each.name], "POST", for_links(each.handler)) for each in self._assist.routes()),
-        )
+    def routes(self) -> Iterable[Route]:
+        return (*routes_of(self), *self._assist.routes())
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
-        queries = (self._students.guard(_OWN_PATHS[each.name], QUERIES) for each in self._assist.routes())
+        queries = (self._students.guard(each.path, QUERIES) for each in self._assist.routes())
         return (self._students.guard(api.RUN, PROGRAMS), *queries)
 
+    @route(
+        "POST",
+        api.RUN,
+        "runOwnCode",
+        ProgramResult,
+        api.StudentProgram,
+        to=STUDENT_LINKS,
+        errors=(403, 411),
+        query={},
+    )
     async def run(self, request: Request) -> Reply:
-        """Run a program with prepared input, for clients that can't open a WebSocket."""
+        """Run your files with the locked ones.
+
+        The input is prepared: this is for clients that can't open a WebSocket.
+        """
         self._students.authenticate(request, PROGRAMS)
         body = body_of(request)
         kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
@@ -91,6 +122,11 @@ class TrialRoutes:
         parsed = await self._read(request, None, text)
         response = await self._context.run(parsed.program, parsed.options)
         return json_reply(response, self._context.node.view)
+
+    @route("GET", api.CONNECT, "connectOwnCode", _OPENED, to=STUDENT_LINKS, errors=(400, 426))
+    async def connect(self, request: Request) -> None:
+        """Open a WebSocket as `/v1/connect` does; its `request` is a `StudentProgram`."""
+        await self._connect.connect(request)
 
     async def _read(self, request: Request, _caller: Caller | None, body: bytes) -> ParsedRequest:
         """Return the program of a request that the student's rate has counted."""

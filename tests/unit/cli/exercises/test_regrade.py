@@ -1,10 +1,11 @@
 """`exercises regrade` after a new version: the first student loses a point, and the second gains one."""
 
+import attrs
 import pytest
 
 from cluster.cli.exercises import regrade as command
-from cluster.teaching.exercise_server.extension import Exercises
-from cluster.teaching.exercise_server.routes.regrade_routes import REGRADE
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE
+from cluster.teaching.exercise_server.routes.regrade_routes import RegradeRoutes
 from tests.support.exercise_world import build_version
 from tests.support.teacher_commands import Teacher
 
@@ -50,8 +51,8 @@ def test_all_regrades_attempts_of_the_current_version_and_is_named_if_there_is_n
 
 
 def test_all_fails_at_a_gateway_that_ignores_it(monkeypatch, tmp_path):
-    known = {**Exercises.query_parameters, ("POST", REGRADE): ("course",)}
-    monkeypatch.setattr(Exercises, "query_parameters", known)
+    (declared,) = RegradeRoutes.start.routes
+    monkeypatch.setattr(RegradeRoutes.start, "routes", [attrs.evolve(declared, query=IN_COURSE)])
     monkeypatch.chdir(tmp_path)
     ran = Teacher(monkeypatch).command("exercises", "regrade", "twice", "--all", status=65)
     assert "update the gateway" in ran.stderr

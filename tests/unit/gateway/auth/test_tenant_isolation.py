@@ -11,6 +11,7 @@ from collections import defaultdict
 import pytest
 
 from cluster.gateway.auth import audience
+from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHER_LINKS_ONLY, TEACHERS
 from tests.support.fake_gateway import JOB
 from tests.support.tenant_routes import (
     ASSISTANT,
@@ -70,7 +71,8 @@ def test_only_the_known_routes_are_declared_as_public_or_for_links(gateway):
         route for route, row in ROUTES.items() if row.refused == 200
     }
     others = {("GET", "/v1/student/connect"), ("GET", "/v1/student/course")}
-    assert declared[audience.LINKS] == LINK_ROUTES.keys() | STUDENT_ROUTES.keys() | others
+    assert declared[STUDENT_LINKS] == STUDENT_ROUTES.keys() | others
+    assert declared[TEACHERS] | declared[TEACHER_LINKS_ONLY] == LINK_ROUTES.keys()
 
 
 WITHOUT_TOKENS_FILE = pytest.mark.parametrize("allow_anonymous", [False, True], ids=["local", "anonymous"])

@@ -12,6 +12,7 @@ from cluster.api.authoring import Folder
 from cluster.api.gradebook import OWN_COURSE
 from cluster.api.requests import UPLOAD_MIN
 from cluster.config import GatewaySettings
+from cluster.gateway.routes.route import routes_of
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
@@ -308,10 +309,9 @@ class Term:
 
 def test_round_trips_of_no_teachers_route_grow_with_the_students_and_no_preview_locks(world, trips):
     routes = {
-        (path, method)
-        for group in world.service._teacher_routes
-        for path, method, _endpoint in group.endpoints()
-        if path.startswith(("/v1/exercises", "/v1/courses", "/v1/teacher/links"))
+        (each.path, each.method)
+        for each in routes_of(*world.service._teacher_routes)
+        if each.path.startswith(("/v1/exercises", "/v1/courses", "/v1/teacher/links"))
     }
     attach_readers(world.gateway)
     world.ask("PUT", f"/v1/files/{hash_of(b'1')}", 1)

@@ -1,0 +1,32 @@
+"""The credentials and parameters that several routes of exercises declare."""
+
+from __future__ import annotations
+
+from cluster.api.authoring import FOLDER_DRAFT_ID
+from cluster.api.exercises import ID_DIGITS
+from cluster.api.problem_codes import RECEIPT
+from cluster.gateway.auth.audience import TOKENS, Audience, describe_bearer
+from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response
+
+STUDENT_LINKS = Audience({"student": describe_bearer("The part of a student's link after `#`.")})
+"""The handler verifies the link with `Students`."""
+
+TEACHER_LINKS_ONLY = Audience({"teacher": describe_bearer("The part of a teacher's link after `#`.")})
+TEACHERS = Audience({**TOKENS.schemes, **TEACHER_LINKS_ONLY.schemes})
+"""The handler verifies the link, or a token in its place, with `Teachers`."""
+
+_ID = {"type": "string", "pattern": f"^[0-9a-f]{{{ID_DIGITS}}}$"}
+
+VARIABLES = {
+    **dict.fromkeys(("exercise", "course"), _ID),
+    **{name: {"type": "integer", "minimum": 1} for name in ("student", "number")},
+    "attachment": {"type": "string", "pattern": "^[0-9a-f]{64}$"},
+    "draft": {"type": "string", "pattern": f"^{FOLDER_DRAFT_ID}$"},
+}
+IN_COURSE = {"course": _ID}
+RECEIPT_HEADER = {RECEIPT: STRING}
+
+
+def describe_publication(kind: type) -> Description:
+    """Describe the responses of a route that publishes."""
+    return describe_response("Success.", kind) | describe_response("The exercise is new.", kind, status=201)
