@@ -42,9 +42,12 @@ def list_routes():
     module = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
     limits, config = map(importlib.import_module, ("cluster.limits", "cluster.config"))
     settings = config.GatewaySettings()
-    (file,) = TREE.glob("cluster/**/exercise*/routes/openapi.py")
-    exercises = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
-    document = json.loads(module.document(limits.Limits(), settings, [exercises.describe_api(settings)]))
+    if file := next(TREE.glob("cluster/**/exercise*/routes/openapi.py"), None):  # the last release's
+        exercises = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
+        parts = [exercises.describe_api(settings)]
+    else:
+        parts = importlib.import_module("tests.support.fake_gateway").Gateway().resource.site.routes()
+    document = json.loads(module.document(limits.Limits(), settings, parts))
     for path, item in document["paths"].items():
         for method in METHODS.intersection(item):
             route, operation = f"{method.upper()} {re.sub(r'{[^}]*}', '{}', path)}", item[method]

@@ -208,7 +208,7 @@ class Teachers:
         )
 
     def authenticate(self, request: Request) -> Teacher:
-        """Return the sender of a request without a body. Links reach only the routes `for_links`."""
+        """Return the sender of a request without a body. Links reach only routes to `TEACHERS`."""
         if _presents_link(request.getHeader):
             is_counted = getattr(request, "caller", None) is not None
             teacher, request.caller = self._admit(request.getHeader, is_counted=is_counted)  # type: ignore[attr-defined]  # `BoundedRequest` has it
@@ -405,6 +405,6 @@ class Teachers:
         return Teacher(link=link), caller
 
     def _require_tenant(self, request: Request, caller: Caller) -> Teacher:
-        """Without a link, a route `for_links` needs a token. The owner's exercises have no tenant."""
+        """Without a link, a route to `TEACHERS` needs a token. The owner's exercises have no tenant."""
         self._access.require(bearer(request.getHeader))
         return Teacher(show_tenant(caller.name or ""))
