@@ -372,7 +372,7 @@ def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, t
     assert "The row “call 3” under Inputs and calls is empty" in page.check()
     page.click("Remove call 3")
     assert "3 tests, 1 hidden, 6 points" in page.check()
-    page.select("Points and time")
+    page.select("Grading")
     page.type("#field-points-0", "2,5")
     page.type("#field-cpu_s", "soon")
     assert page.check().startswith("Not ready to publishtask/assignment.yml")

@@ -111,7 +111,7 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
     public = Folder.of("", {each.name: each.content for each in version.files})
     report = CheckReport(
         title=describe_task(version).title,
-        points_max=version.points_max,
+        points_max=version.total,
         protected=rubric.policy.is_protected,
         points=describe_points(rubric),
         warnings=tuple(dict.fromkeys(map(place.hide, warnings))),

@@ -34,7 +34,7 @@ const TABS = {
   starter: ["Starter code", "Students begin with it. Check lists the files that they get."],
   rows: ["Inputs and calls", "Of a hidden test, students see only the name and the verdict."],
   junit: ["JUnit tests", "Each method with @Test is a test. Students do not get these files."],
-  points: ["Points and time", "An empty field has the value that it shows in grey."],
+  points: ["Grading", "Points and the time limit. An empty field has its grey value."],
   other: ["Other files", "Data, images, and assignment.yml with all settings."],
 };
 
@@ -518,6 +518,10 @@ export class AuthorScreen {
     if (this.#draft.isUnfinished && !(await confirm(root, "Discard the changes?", text, "Discard"))) return;
     this.#code.leave();
     this.#isDiscarded = true; // a late preview would set the title, and so save the draft again
-    await this.#owner.discard(this.#draft, opensOther);
+    await this.#owner.discard(this.#draft, opensOther).catch((error) => {
+      this.#isDiscarded = false;
+      this.#draft.changed(); // its last edits may not be saved
+      throw error;
+    });
   }
 }

@@ -174,7 +174,12 @@ export class FolderChoiceScreen {
     try {
       const opened = await gateway.call("POST", "v1/authoring/folders", await describe());
       const draft = FolderDraft.open(gateway, opened, this.#origin);
-      const isRead = this.shown.length && (await draft.settle().then(() => true, () => false));
+      const isRead =
+        this.shown.length &&
+        (await draft.settle().then(
+          () => true,
+          () => false,
+        ));
       if (!this.#heading.isConnected) return;
       if (isRead && !("show" in draft.state.values)) draft.set("show", this.shown);
       this.#owner.begin(draft, opened.errors);

@@ -143,7 +143,8 @@ export class FolderCode {
       // Inside another folder, `solution` would mean nothing.
       const renamed = this.#part === "starter" && files.find(({ name }) => name.startsWith("solution/"));
       if (!renamed) return;
-      const move = () => this.#isEdited && this.#moveToSolution(renamed.name, renamed.name.slice("solution/".length));
+      const move = () =>
+        this.#isEdited && this.#moveToSolution(renamed.name, renamed.name.slice("solution/".length));
       queueMicrotask(move); // the workspace is in the middle of a change
     };
     workspace.addEventListener("change", () => {

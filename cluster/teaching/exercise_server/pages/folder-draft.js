@@ -173,7 +173,9 @@ export class FolderDraft extends EventTarget {
   /** Sort Java files that have no role, as in a folder that lacked its solution. If that fails, Check says why. */
   async findRoles() {
     if (!this.list("other").some(({ name }) => name.endsWith(".java"))) return;
-    const opened = await this.#gateway.call("POST", "v1/authoring/folders", { folder: this.folder }).catch(() => null);
+    const opened = await this.#gateway
+      .call("POST", "v1/authoring/folders", { folder: this.folder })
+      .catch(() => null);
     this.assignRoles(opened?.roles ?? []);
   }
 
@@ -275,7 +277,9 @@ export class FolderDraft extends EventTarget {
       if (readText() !== text) continue;
       for (const key of Object.keys(changes))
         if (state.changes[key] === changes[key]) delete state.changes[key];
+      const { title } = this;
       state.values = { ...result.values, ...state.changes };
+      if (this.isUnfinished && this.title !== title) this.#keep(); // the start page shows the saved title
       state.parsed = result.text;
       if (result.text !== text) this.write(state.settingsFile, result.text, "other");
     }

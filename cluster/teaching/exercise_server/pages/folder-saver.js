@@ -95,18 +95,18 @@ export class FolderSaver {
     });
   }
 
-  /** Delete the draft, unless another tab has changed it. Later edits are saved under `nextKey`.
-   * @param {string} [nextKey] */
+  /** Delete the draft, unless another tab has changed it. Throws `GatewayError`.
+   * @param {string} [nextKey] that of later edits */
   remove(nextKey) {
     this.#savedEdits = this.#edits;
     return this.#enqueue(async () => {
-      const [key, revisions] = [this.key, [this.#revision, this.#sent].filter(Boolean)];
+      const { key } = this;
       Object.assign(this, { key: nextKey ?? key, failure: "", isCopy: false });
-      this.#revision = this.#sent = "";
-      for (const revision of revisions)
+      for (const revision of [this.#revision, this.#sent].filter(Boolean))
         await deleteSaved(this.#gateway, key, revision).catch((error) => {
           if (!concernsField(error, "$.replaces")) throw error;
         });
+      this.#revision = this.#sent = "";
     });
   }
 

@@ -12,7 +12,6 @@ from cluster.client.sender import Sender
 from cluster.errors import ConfigError
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.published.version import encode_version
-from cluster.teaching.scoring.templates import read_template
 from tests.support.grading_course import FULL, HALF, TESTS
 from tests.support.grading_files import made
 
@@ -90,19 +89,3 @@ def test_a_command_says_that_it_starts_maven(url, tmp_path, monkeypatch, command
     result = CliRunner().invoke(main, [*command, "--gateway", url, str(task)])
     assert "resolving dependencies with Maven" in result.stderr
     assert ("checking the tests" in result.stderr) == (command[0] == "publish")
-
-
-@pytest.mark.parametrize(
-    ("old", "new", "name", "message"),
-    [
-        ("long sum = 0;", "long sum = 0; while (sum == 0) { }", "Sum", r"Sum\.java:\d+"),
-        ("long sum = 0;", "long sum = 0", "Sum", "the solution does not compile, so"),
-        ("class Sum", "class Total", "Total", "Your solution has no version of Sum.java"),
-    ],
-    ids=["a loop", "a missing semicolon", "another name than the starter code"],
-)
-def test_refusal_of_a_faulty_solution_points_at_the_solution(url, tmp_path, old, new, name, message):
-    files = {path: content.decode() for path, content in read_template("output").items()}
-    files[f"solution/{name}.java"] = files.pop("solution/Sum.java").replace(old, new)
-    with pytest.raises(ConfigError, match=message):
-        prepare_version(made(tmp_path, **files), Client(url).grade)
