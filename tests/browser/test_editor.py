@@ -96,7 +96,7 @@ def test_common_members_come_first_and_overloads_share_a_row(page: Playground):
     assert page.cursor_line()[1] == "System.out.println(s.substring())"
 
 
-@pytest.mark.parametrize("style", ["SAME_LINE", "NEXT_LINE"])
+@pytest.mark.parametrize("style", [pytest.param("SAME_LINE", marks=pytest.mark.lengthy), "NEXT_LINE"])
 def test_a_program_that_is_typed_key_by_key_equals_the_books(page: Playground, style):
     """Each line that ends in a word waits for the compiler's proposals, as a slow typist's would."""
     page.script("""const real = fetch;
