@@ -10,12 +10,12 @@ This is the only module that uses the global reactor, and only in `node`.
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import gc
 import importlib
 import importlib.util
 import os
-import sys
 from itertools import chain
 from pathlib import Path
 from typing import Any
@@ -74,31 +74,50 @@ LAZY_COMMANDS = {
 
 
 HELP_SECTIONS = {
-    "Run and grade programs": ("run", "test", "grade", "runtimes", "mcp"),
-    "Publish and solve exercises": ("new", "publish", "exercises", "courses", "submit"),
-    "Manage a cluster on this host": (
-        "up",
-        "status",
-        "logs",
-        "kill",
-        "start",
-        "down",
-        "install-jdk",
-        "doctor",
-    ),
-    "Operate production nodes": (
-        "init",
-        "check-config",
-        "node",
-        "keys",
-        "drain",
-        "voters",
-        "backup",
-        "restore",
-    ),
-    "Other commands": ("help", "completion", "schema", "version"),
+    "Run and grade programs": {
+        "run": "Compile and run Java source files on the cluster.",
+        "test": "Run the tests of a project on the cluster.",
+        "grade": "Grade submissions with the tests in the folder ASSIGNMENT.",
+        "runtimes": "Show the JDKs and libraries that programs can use.",
+        "mcp": "Let an assistant run Java on the cluster.",
+    },
+    "Publish and solve exercises": {
+        "new": "Write a small exercise that you can change and publish.",
+        "publish": "Publish ASSIGNMENT as an exercise, so that students get their result at once.",
+        "exercises": "Manage published exercises.",
+        "courses": "Manage courses: the students and the exercises of a term.",
+        "submit": "Submit the project in FOLDER, one source or an archive to the exercise at LINK, and "
+        "print the result.",
+    },
+    "Manage a cluster on this host": {
+        "up": "Start a cluster on this host.",
+        "status": "Show every node's process, state and faults, the cluster's health, and long and "
+        "waiting jobs.",
+        "logs": "Print the end of a node's log.",
+        "kill": "Kill a node of the local cluster, or send it another signal.",
+        "start": "Start stopped nodes of the local cluster.",
+        "down": "Stop the cluster on this host.",
+        "install-jdk": "Install a JDK on this host.",
+        "doctor": "Check whether this host can run a cluster.",
+    },
+    "Operate production nodes": {
+        "init": "Make the files that a node needs for its first start.",
+        "check-config": "Check a node.yml, and print every problem.",
+        "node": "Run one node in the foreground.",
+        "keys": "Make, list and revoke the tokens of a gateway's clients.",
+        "drain": "Let a node finish its jobs, and take no more.",
+        "voters": "Show the peers that vote, or change them.",
+        "backup": "Copy a gateway's jobs, uploads and exercises to a file.",
+        "restore": "Replace a stopped gateway's job store by a backup.",
+    },
+    "Other commands": {
+        "help": "Show the options and examples of a command.",
+        "completion": "Print a script that completes commands in a shell.",
+        "schema": "Print the JSON Schema of assignment.yml or node.yml.",
+        "version": "Print the version of this software and of its protocol.",
+    },
 }
-"""The commands by audience, as `--help` lists them."""
+"""The commands by audience, with their summaries. `--help` would need a second to import all docstrings."""
 
 RARE_COMMANDS = {
     "To benchmark and test a cluster": ("bench", "soak", "drill", "capacity", "pressure"),
@@ -134,7 +153,7 @@ class Commands(Group):
 
     def load_command(self, ctx: click.Context, name: str) -> click.Command | None:
         """Import the module of a command that is asked for; it may need what other systems lack."""
-        if system() not in PLATFORMS.get(name, {system()}):
+        if _describe_need(name):
             return _unsupported_command(name)
         for module, names in LAZY_COMMANDS.items():
             if name in names:
@@ -146,12 +165,10 @@ class Commands(Group):
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands by audience."""
         width = max(map(len, self.list_commands(ctx)))
-        for title, names in HELP_SECTIONS.items():
-            commands = filter(None, (self.get_command(ctx, name) for name in names))
+        for title, summaries in HELP_SECTIONS.items():
             with formatter.section(title):
-                # Without a limit, a summary is wrapped in a narrow terminal instead of cut off.
                 formatter.write_dl(
-                    [(f"{each.name:{width}}", each.get_short_help_str(sys.maxsize)) for each in commands]
+                    [(f"{name:{width}}", _describe_need(name) or text) for name, text in summaries.items()]
                 )
         formatter.write_paragraph()
         for purpose, names in RARE_COMMANDS.items():
@@ -161,6 +178,7 @@ class Commands(Group):
     def main(self, *args: Any, **kwargs: Any) -> Any:
         """Run the command line."""
         make_printable()
+        atexit.register(gc.freeze)  # or Python spends a quarter of a short command on garbage as it exits
         return super().main(*args, **kwargs)
 
     def invoke(self, ctx: click.Context) -> object:
@@ -182,12 +200,17 @@ def _describe_error(ctx: click.Context, error: ClusterError) -> str:
     return f"{error.fact}: {advice}" if advice else str(error)
 
 
+def _describe_need(name: str) -> str:
+    """Return which operating system a command needs, or an empty text if it works on this one."""
+    return "" if system() in PLATFORMS.get(name, {system()}) else f"Needs {names_of(PLATFORMS[name])}."
+
+
 def _unsupported_command(name: str) -> click.Command:
     """Return a command that says which operating system the one with this name needs."""
     return click.Command(
         name,
         callback=lambda: require(PLATFORMS[name], f"`javacluster {name}`"),
-        help=f"Needs {names_of(PLATFORMS[name])}.",
+        help=_describe_need(name),
         context_settings={"ignore_unknown_options": True, "allow_extra_args": True},
     )
 

@@ -12,6 +12,7 @@ from rich.cells import cell_len, set_cell_size
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
 
+from cluster.cli.announcements import print_notes
 from cluster.cli.grade_remarks import ClassRemarks
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.scoring.feedback import points_of
@@ -76,8 +77,7 @@ def print_roles(planned: Assignment, final: Assignment) -> None:
 
 def print_warnings(warnings: Iterable[Notice]) -> None:
     """Print each note once, to standard error. The gate reports the doubts."""
-    for warning in list_notes(warnings):
-        click.echo(shown(f"warning: {warning}"), err=True)
+    print_notes(list_notes(warnings))
 
 
 def print_points(rubric: Rubric) -> None:

@@ -42,6 +42,17 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
     assert "twisted.internet.reactor" not in _loaded("import cluster.cli")
 
 
+@pytest.mark.parametrize(
+    ("command", "modules_max"), [("", 10), ("status", 75), ("run", 150), ("submit", 150)]
+)
+def test_a_command_imports_few_modules(command: str, modules_max: int) -> None:
+    """Imports take most of a short command's time. Only ours count, since Python's vary with its release."""
+    words = [*command.split(), "--help"]
+    loaded = _loaded(f"from cluster.cli import main; main({words}, standalone_mode=False)")
+    assert len([name for name in loaded if name.startswith("cluster.")]) <= modules_max
+    assert loaded.isdisjoint({"rich.console", "twisted.internet", "cryptography.x509"})
+
+
 @pytest.mark.exhaustive
 def test_a_node_imports_the_parts_of_its_role_alone() -> None:
     loaded = _loaded("from cluster.net import reactor; reactor.install(); import cluster.node.process")
