@@ -60,7 +60,7 @@ class LearningPlatform:
 
     def __init__(self, url="https://lms.test", tenant="", port=0, now=time.time, send=send_http):
         self.url, self.tenant, self.port, self.now, self.send = url, tenant, port, now, send
-        self.client_id, self.key_id, self.registration = "tool", "first", 1
+        self.client_id, self.key_id, self.query = "tool", "first", "?type=1"
         self.scores, self.requests, self.tokens = [], [], set()
         self.tool_keys = None
         self.scopes, self._readers = {SCOPE, RESULT_SCOPE}, set()
@@ -91,7 +91,7 @@ class LearningPlatform:
         return self.now()
 
     def locate_line_item(self, exercise, course="c1"):
-        return f"{self.url}/items/{course}/{exercise}?type_id={self.registration}"
+        return f"{self.url}/items/{course}/{exercise}{self.query}"
 
     # --- messages, through the browser ---
 
@@ -190,7 +190,7 @@ class LearningPlatform:
                 return 200, json.dumps({"keys": [key | {"kid": self.key_id}]}).encode()
             if (method, url) == ("POST", f"{self.url}/token"):
                 return self._issue_token(dict(parse_qsl(body.decode())))
-            query = f"?type_id={self.registration}"
+            query = self.query
             if method == "POST" and url.startswith(f"{self.url}/items/") and url.endswith(f"/scores{query}"):
                 return self._record(url.replace("/scores?", "?"), headers, json.loads(body))
             if method == "GET" and (asked := re.fullmatch(rf"(.*)/results\{query}&user_id=(.*)", url)):

@@ -68,7 +68,7 @@ def _render_code_form(code: CodeForm) -> str:
 def render_refusal(problem: HttpProblem) -> Reply:
     """Return the page that the platform's frame shows in place of the exercise."""
     reason = problem.detail[:1].upper() + problem.detail[1:]
-    advice = "Open the activity from your course again. If that does not help, show your teacher this page."
+    advice = "If this page appears again, show it to your teacher."
     page = _render_page("The exercise can't be opened", f"<p>{escape(reason)}.</p><p>{advice}</p>")
     headers = {**page.headers, **problem.headers}
     return attrs.evolve(page, status=problem.status, headers=headers, cause=problem.detail)

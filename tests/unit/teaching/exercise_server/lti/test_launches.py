@@ -150,9 +150,10 @@ def test_a_second_installation_continues_the_course_of_the_same_context_and_colu
 
 
 def test_a_column_keeps_its_identity_when_moodle_registers_the_tool_again(world):
+    world.platform.query = "?type_id=1"
     world.earn(world.admit(), 1)
     assert list_grades(world) == [1]
-    world.platform.registration = 10
+    world.platform.query = "?type_id=10"
     credential = world.admit(changes=AGAIN)
     world.earn(credential, 0)
     world.earn(credential, 2)

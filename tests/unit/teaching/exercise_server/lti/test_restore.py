@@ -6,6 +6,7 @@ from contextlib import closing
 import pytest
 
 from cluster.gateway.store import backup as backups
+from cluster.migrations.store.sqlite import migrate
 from cluster.teaching.exercise_server.lti.gradebook import RENEWAL_S
 from tests.support.lti_platform import RESULT_SCOPE
 from tests.support.lti_world import LtiWorld
@@ -30,6 +31,7 @@ class World(LtiWorld):
         backups.restore(self._backup, self._store)
         with closing(sqlite3.connect(self._store)) as file:
             file.backup(self._memory)
+        self.gateway.store.do(lambda store: migrate(store.engine.execute))  # as a gateway's start does
         self.wait(4)
 
     def deliver(self, credential, points):

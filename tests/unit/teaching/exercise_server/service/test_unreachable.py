@@ -92,4 +92,5 @@ def test_platform_of_another_tenant_gets_no_grade_and_the_teacher_is_told():
     world.wait(10)
     students = world.call("GET", f"{world.path}/students", "bob")[1]["students"]
     assert ["no longer registered" in each["undelivered"] for each in students if each["platform"]] == [True]
-    assert world.launch()[0] == 404
+    status, _location, text = world.launch()
+    assert (status, "`tenant`" in text) == (403, True)
