@@ -585,11 +585,14 @@ for _route in (
 COURSE = "/v1/courses/<course>"
 
 
+MARKS = f"PATCH {EXERCISE}/students/<student>/attempts/<number>/marks"
+
+
 def use_gradebook(route, client):
     """Send a request about an exercise in a course with the most students, one of whom is regraded."""
     publication = describe_publication(route) | {"course": route}
     exercise = json.loads(post(client, "/v1/exercises", publication)[1])
-    places = {"<exercise>": exercise["id"], "<course>": exercise["courses"][0]["id"]}
+    places = {"<exercise>": exercise["id"], "<course>": exercise["courses"][0]["id"], "<number>": "1"}
 
     def locate(path):
         return re.sub("<[a-z]+>", lambda found: places[found[0]], path)
@@ -610,6 +613,7 @@ def use_gradebook(route, client):
     body = {
         f"PATCH {EXERCISE}/courses/<course>": {"counts": "last"},
         f"PATCH {EXERCISE}/students/<student>": {"comment": "é" * 4000},
+        MARKS: {"revision": 0, "comments": [{"file": "A.java", "line": 0, "text": "é" * 500}] * 200},
         f"PATCH {EXERCISE}/regrade": {"version": 2},
         f"POST {COURSE}/students": students,
         "POST /v1/courses": {"name": route},
@@ -636,6 +640,7 @@ def use_gradebook(route, client):
 
 for _route in (
     *(f"GET {EXERCISE}/task", f"GET {EXERCISE}/gradebook", f"PATCH {EXERCISE}/courses/<course>"),
+    f"GET {EXERCISE}/comments",
     *(f"{_method} {EXERCISE}/students/<student>" for _method in ("GET", "PATCH")),
     *(f"{_method} {EXERCISE}/regrade" for _method in ("POST", "GET", "PATCH", "DELETE")),
     *("POST /v1/courses", "GET /v1/courses", f"GET {COURSE}", f"DELETE {COURSE}"),
@@ -652,6 +657,7 @@ for _route in (
     f"POST {EXERCISE}/students/<student>/draft/punctual",
 ):
     case(_route, "a course with 10,000 students", 200)(partial(use_gradebook, _route))
+case(MARKS, "the most comments", 409)(partial(use_gradebook, MARKS))
 
 
 def use_draft(method, client):

@@ -276,6 +276,8 @@ class Term:
     def manage(self):
         self.ask("PATCH", EXERCISE, {"counts": "last"}, has_preview=True)
         self.ask("PATCH", STUDENT, {"points": 1}, has_preview=True)
+        comment = {"file": "Main.java", "line": 1, "text": "Good"}
+        self.ask("PATCH", f"{STUDENT}/attempts/<number>/marks", {"revision": 0, "comments": [comment]})
         self.publish(2)
         for method, body in (("POST", None), ("PATCH", {"version": 2}), ("DELETE", None)):
             self.ask(method, f"{EXERCISE}/regrade", body)
@@ -314,6 +316,8 @@ def test_round_trips_of_no_teachers_route_grow_with_the_students_and_no_preview_
         if each.path.startswith(("/v1/exercises", "/v1/courses", "/v1/teacher/links"))
     }
     attach_readers(world.gateway)
+    with world.gateway.store.database.transaction():  # or else the first marks would, with further trips
+        world.gateway.store.database.engine.lock_out_last_release()
     world.ask("PUT", f"/v1/files/{hash_of(b'1')}", 1)
     counts = []
     for size in (2, 6):
