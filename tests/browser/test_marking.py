@@ -89,6 +89,7 @@ def test_an_exam_is_sealed_marked_by_keyboard_regraded_released_and_exported(
     page.press("Eva", Keys.ENTER)
     link = page.value("#field-link")
     page = TeacherPage.open(browser, gateway, link.partition("#")[2])
+    View(browser).wait_for("#expiry", "Link of Eva")
     page.get("#rates button").click()
     page.wait_for("#tiles", "2unmarked")
     assert (page.column("Tests")[:2], page.column("Remarks")[:2]) == (["70", "56"], ["unmarked"] * 2)
@@ -160,16 +161,19 @@ def test_a_marker_loses_nothing_and_is_told_of_another_marker_and_another_attemp
     page.click("Next student")
     page.wait_for("#marking [role=alert]", "Design: enter a number from 0 to 20")
     browser.back()
+    View(browser).click("Sign out")
+    View(browser).wait_for("dialog", "You have marks that are not saved.")
+    View(browser).click("Cancel")
     page.click("Ann Lee")
     page.wait_for("#marking", "Not saved")
     page.get("#part-points input").send_keys(Keys.BACKSPACE)
 
     theirs = MarksAsked(0, {"Design": 7, "Style": 3}, (LineCommentAsked("Account.java", 1, "Theirs"),), "Max")
     group.client.exercises.mark(group.exercise, group.students["ann"].number, 1, theirs)
-    page.click("Save")
+    page.click("Save marks")
     page.wait_for("#marking [role=alert]", "Not saved: Max was first, with Design 7, Style 3.")
     assert group.details("ann").student.marks == {"Design": 7, "Style": 3}
-    page.click("Save")
+    page.click("Save marks")
     page.wait_for("#rules", "75 of 100 points")
     assert page.texts("#line-comments p") == ["Mine", "Theirs"]
 

@@ -195,7 +195,6 @@ export class GradebookScreen {
       button({ class: "link" }, () => this.#page.go({ scope: id }), name),
     );
     const sealed = this.#rows.filter((row) => row.sealed).length;
-    const isReleased = groups.some(({ rules }) => rules.release);
     const hasLinks = owner && !view.course && links.length > 0;
     return [
       ...drawFacts([
@@ -206,7 +205,7 @@ export class GradebookScreen {
         ...drawFacts([["Rules of", groups.length > 1 && el("b", {}, group.name)]]),
         ...drawRuleGroup(group),
       ]),
-      ...drawFacts([["Sealed for", sealed > 0 && isReleased && count(sealed, "student")]]),
+      ...drawFacts([["Sealed for", sealed > 0 && count(sealed, "student")]]),
     ];
   }
 

@@ -65,7 +65,13 @@ export class MarkSheet {
       hasParts ? el("div", { id: "part-points" }, ...labels) : "",
       this.box.element,
       this.#error,
-      el("div", {}, this.#status, el("button", {}, "Save"), hasParts ? next : ""),
+      el(
+        "div",
+        {},
+        this.#status,
+        el("button", {}, hasParts ? "Save marks" : "Save comments"),
+        hasParts ? next : "",
+      ),
     );
     this.element.addEventListener("input", () => this.#drawStatus());
     this.element.addEventListener("submit", (event) => {

@@ -48,7 +48,8 @@ export function drawRuleGroup({ rules, needsRelease, course }) {
     ["Revealed", rules.reveal && formatDate(rules.reveal) + postponed],
     [
       "Results",
-      needsRelease && (rules.release ? `Released from ${formatDate(rules.release)}${waiting}` : "Sealed"),
+      needsRelease &&
+        (rules.release ? `Released from ${formatDate(rules.release)}${waiting}` : "Not released"),
     ],
   ]);
 }

@@ -15,7 +15,7 @@ import { LinkGateway } from "./link-gateway.js";
 import { mount } from "./mount.js";
 import { offerOwnTab } from "./own-tab.js";
 import { Owner } from "./owner.js";
-import { ReviewScreen } from "./review.js";
+import { hasUnsavedMarks, ReviewScreen } from "./review.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { drawTokenForm } from "./start-screen.js";
 import { GatewayError } from "./student.js";
@@ -34,6 +34,8 @@ const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
 const UNPUBLISHED =
   "The server has not saved some unpublished changes. To keep them, cancel, and open their exercise.";
+
+const warnOfMarks = () => (hasUnsavedMarks() ? "You have marks that are not saved." : "");
 
 requireBrowser();
 setUpTheme();
@@ -199,12 +201,13 @@ $("skip").addEventListener("click", (event) => {
 /** @param {string} credential */
 async function openLink(credential) {
   selectTeacher(credential);
-  if (!beginSession({ name: credential, save: async () => "", forget: forgetTeacher })) return;
+  if (!beginSession({ name: credential, save: async () => warnOfMarks(), forget: forgetTeacher })) return;
   showState("Loading the grades", "", "busy");
   const gateway = new LinkGateway(OWN_URL, credential);
   /** @type {TeacherView} */
   const view = await gateway.call("GET", "v1/teacher");
-  $("expiry").textContent = `Link valid until ${formatDate(view.expires, false)}`;
+  $("expiry").textContent =
+    `Link${view.name ? ` of ${view.name}` : ""} valid until ${formatDate(view.expires, false)}`;
   $("quota").replaceChildren(...(view.warnings ?? []).flatMap((text) => drawText(`${text}. `)));
   new Router(gateway, view);
 }
@@ -225,7 +228,7 @@ async function openStartPage(gateway) {
   selectTeacher(gateway.token);
   const isSignedIn = beginSession({
     name: gateway.token,
-    save: async () => ((await owner.saveDrafts()).length || hasUnpublished() ? UNPUBLISHED : ""),
+    save: async () => ((await owner.saveDrafts()).length || hasUnpublished() ? UNPUBLISHED : warnOfMarks()),
     forget: (keepsUnpublished) => {
       gateway.useToken("");
       forgetTeacher(keepsUnpublished);
