@@ -203,7 +203,6 @@ EXERCISES = [
         409,
         (PROBLEM,),
     ),
-    Row(f"{ONE}/comments?courses=1", AS_ANN, 400, (PROBLEM,)),
     Row(f"{ONE}/regrade?all=2", (*AS_ANN, "-X", "POST"), 400, (PROBLEM,), "all=2"),
     Row(f"/v1/exercises/{NOBODY}", AS_ANN, 404, (PROBLEM,)),
     Row("/v1/exercises/{closed}/students/{student}/attempts/1", AS_ANN, 404, (PROBLEM,)),

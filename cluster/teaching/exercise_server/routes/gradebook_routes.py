@@ -281,7 +281,7 @@ class GradebookRoutes:
 
         return line_reply(await self._teachers.on_exercise(teacher, exercise, mark))
 
-    @route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, errors=(400,), query=IN_COURSE)
+    @route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, query=IN_COURSE)
     async def show_comments(self, request: Request, exercise: str) -> Reply:
         """List earlier line comments."""
         teacher = self._teachers.authenticate(request)
