@@ -1,5 +1,7 @@
 """The refusal of a teacher's faulty solution names the fault."""
 
+from contextlib import nullcontext
+
 import pytest
 
 from cluster.client import Client
@@ -26,3 +28,15 @@ def prepare(cluster, folder, old, new):
 def test_refusal_of_a_faulty_solution_points_at_the_solution(shared, tmp_path, code, message):
     with pytest.raises(ConfigError, match=message):
         prepare(shared, tmp_path, "sum = 0;", code)
+
+
+@pytest.mark.parametrize(
+    "answer", ["", "provided_files: [Sum.java]\nmain_class: Total", "leave_out: [Sum.java]"]
+)
+def test_solution_that_was_renamed_without_its_starter_is_a_doubt(shared, tmp_path, answer):
+    files = {path: content.decode() for path, content in read_template("output").items()}
+    files["solution/Total.java"] = files.pop("solution/Sum.java").replace("class Sum", "class Total")
+    files["assignment.yml"] += f"\n{answer}\n"
+    grade_all = Client(f"http://127.0.0.1:{shared.http_port}").grade
+    with nullcontext() if answer else pytest.raises(ConfigError, match="give both classes the same name"):
+        prepare_version(made(tmp_path, **files), grade_all)

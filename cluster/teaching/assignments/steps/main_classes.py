@@ -19,6 +19,7 @@ from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionR
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -41,15 +42,40 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
         return assignment
     started = yield from _find_started_class(assignment, solution, cases[0], drivers)
     driver = _find_declaring_source(started, drivers)
-    if driver is None:
-        return assignment
     is_exercise = assignment.shown is not None
+    if driver is None:
+        doubts = _doubt_renamed_starter(assignment, solution, drivers) if is_exercise else ()
+        return assignment.with_warnings(*doubts)
     needs_lock = driver.role is Role.STUDENT and is_exercise
     if needs_lock:
         assignment = _lock(assignment, driver)
     # Only a test's own main class is also found in another package, where a student may have moved it.
     is_locked = needs_lock or driver.role is Role.PROVIDED
     return _pin(assignment, cases, started) if is_locked else _set_main_class(assignment, cases, started)
+
+
+def _doubt_renamed_starter(
+    assignment: Assignment, solution: Solution, drivers: Iterable[SourceFile]
+) -> Iterator[Doubt]:
+    """Doubt an unused `main` in an exercise without starter code: it would replace a student's class.
+
+    `grade` needs no such rule, because there the submissions show who writes the class.
+    """
+    own = [name for text in solution.sources for name in find_main_classes(text)]
+    if not own or assignment.settings.main_class or assignment.select(Role.STUDENT, Role.UNDECIDED):
+        return
+    used = collect_words(solution.sources)
+    for source in drivers:
+        if source.inferred and source.role is Role.PROVIDED and source.types.isdisjoint(used):
+            paths = [glob.escape(source.path)]
+            yield Doubt(
+                f"students would get no starter code: the solution has {own[0]}, and does not use "
+                f"{source.path}. If that file is the starter code, give both classes the same name",
+                (
+                    Answer("it is provided", {"provided_files": paths, "main_class": own[0]}),
+                    Answer("students do not need it", {"leave_out": paths}),
+                ),
+            )
 
 
 def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rounds[Assignment]:
