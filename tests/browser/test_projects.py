@@ -126,6 +126,15 @@ def test_a_double_click_deletes_one_file_which_can_be_restored_later_and_is_in_n
     assert page.tabs() == ["A.java", "B.java"]
 
 
+def test_a_double_click_spares_the_next_button_and_a_project_of_deleted_files_is_listed(page: Playground):
+    page.load({"A.java": "class A { }", "notes.txt": ""})
+    page.click("Delete file")
+    page.script("root.querySelector('#notice button').dispatchEvent(new MouseEvent('click', {detail: 2}))")
+    assert page.tabs() == ["notes.txt"]
+    page.example("An exception")
+    assert len(page.list_projects()) == 2
+
+
 def test_a_project_of_the_largest_size_stays_whole_after_a_link(page: Playground, tmp_path):
     with zipfile.ZipFile(tmp_path / "lab.zip", "w", zipfile.ZIP_DEFLATED) as archive:
         archive.writestr("Lab.java", "class Lab { }")

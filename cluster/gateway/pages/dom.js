@@ -32,10 +32,18 @@ export const svg = (name, attributes = {}, ...children) =>
 /** @param {string} id */
 export const $ = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** @type {(attributes: Attributes, action: () => unknown, ...children: (Node | string)[]) => HTMLButtonElement} */
+/** @type {HTMLButtonElement | undefined} */
+let clicked;
+
+/** The second click of a double click does nothing on a button that has only just come under the pointer.
+ * @type {(attributes: Attributes, action: () => unknown, ...children: (Node | string)[]) => HTMLButtonElement} */
 export function button(attributes, action, ...children) {
   const element = el("button", { type: "button", ...attributes }, ...children);
-  element.addEventListener("click", () => action());
+  element.addEventListener("click", ({ detail }) => {
+    if (detail > 1 && element !== clicked) return;
+    clicked = element;
+    action();
+  });
   return element;
 }
 

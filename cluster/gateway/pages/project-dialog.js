@@ -47,7 +47,13 @@ export function showProjects(playground, list, open) {
   };
   // Unedited examples would bury the user's work.
   const listEntries = () =>
-    list.entries.filter((entry) => entry === list.current || entry.name || playground.hasWork(entry.project));
+    list.entries.filter(
+      (entry) =>
+        entry === list.current ||
+        entry.name ||
+        entry.project.deleted?.length ||
+        playground.hasWork(entry.project),
+    );
   const draw = () => keepFocus(rows, () => rows.replaceChildren(...listEntries().map(drawEntry)));
   const rows = el("ul");
   /** @type {HTMLDialogElement} */
