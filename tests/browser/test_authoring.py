@@ -485,6 +485,34 @@ def open_zip(browser, url, tmp_path, files):
     return page
 
 
+READER = b"""public class Sum { public static void main(String[] args) throws Exception {
+    for (String name : new String[] {"a.csv", "b.csv"})
+        System.out.print(new java.util.Scanner(new java.io.File(name)).nextLine());
+    System.out.print(System.in.read()); } }"""
+
+
+@pytest.mark.lengthy
+def test_tables_in_windows_1252_are_read_and_rows_show_the_outputs_in_force(browser, url, tmp_path):
+    files = read_template("output") | {"solution/Sum.java": READER, "a.csv": "Jörg".encode("cp1252")}
+    files["assignment.yml"] += b"leave_out: [example.out, large.out, negative.out]\n"
+    (tmp_path / "b.csv").write_bytes("Zoë".encode("cp1252"))
+    page = open_zip(browser, url, tmp_path, files | {"gradle/wrapper/gradle-wrapper.jar": zip_bytes({})})
+    page.wait_for("#notice", "a.csv is not UTF-8")
+    page.script("HTMLInputElement.prototype.click = function () { root.append(this); }")
+    page.click("Files")
+    page.click("Add images or data")
+    page.get("input[type=file]").send_keys(str(tmp_path / "b.csv"))
+    page.click("Give to students")
+    page.select("Solution")
+    page.wait_for("#workspace", "No problems")  # the wrapper is no library, which would turn the checks off
+    page.select("Inputs and calls")
+    assert page.value("[aria-label='Output of large']") == ""
+    assert "Ready to publish" in page.check()
+    assert ("JörgZoë" in page.text("#check-report"), "b.csv" in page.text("#public-files")) == (True, True)
+    page.type("[aria-label='Output of large']", "7")
+    assert "expected 7, got JörgZoë" in page.check()
+
+
 @pytest.mark.lengthy
 def test_input_whose_output_has_another_name_is_no_row(browser, url, tmp_path):
     page = open_zip(browser, url, tmp_path, dict.fromkeys(("1.in", "1.ans", "2.in", "2.out"), b"1\n"))

@@ -13,7 +13,7 @@ import {
   isSource,
   stemOf,
 } from "./project.js";
-import { decodeText, formatSize, fromBase64, keepBytes } from "./text.js";
+import { decodeText, formatSize, fromBase64, keepBytes, listNames } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
@@ -65,18 +65,27 @@ export function decodeFile(name, bytes, converted) {
 }
 
 /** Convert tables and texts to UTF-8, which Java reads by default, unless a source names another encoding.
- * @type {(opened: Opened, present: ProjectFile[]) => Opened} */
-export function convertData(opened, present) {
-  const sources = [...opened.files, ...present].filter(isSource);
-  if (sources.some(({ text }) => OTHER_ENCODING.test(text))) return opened;
-  const converted = [...opened.converted];
-  const files = opened.files.map((file) => {
+ * @type {(added: ProjectFile[], present: ProjectFile[]) => Pick<Opened, "files" | "converted">} */
+export function convertData(added, present) {
+  /** @type {string[]} */
+  const converted = [];
+  const sources = [...added, ...present].filter(isSource);
+  if (sources.some(({ text, base64 = "" }) => OTHER_ENCODING.test(text || atob(base64))))
+    return { files: added, converted };
+  const files = added.map((file) => {
     const decoded = file.base64 && TEXT_DATA.test(file.name) && decodeText(fromBase64(file.base64));
     if (!decoded || decoded.text.includes("\0")) return file;
     if (decoded.converted) converted.push(file.name);
     return { name: file.name, text: decoded.text };
   });
-  return { ...opened, files, converted };
+  return { files, converted };
+}
+
+/** @param {string[]} names of files that were read as Windows-1252 */
+export function describeConverted(names) {
+  if (!names.length) return "";
+  const verbs = names.length > 1 ? "are not UTF-8, and were" : "is not UTF-8, and was";
+  return `${listNames(names.map(baseName))} ${verbs} read as Windows-1252. Check letters such as é and ü.`;
 }
 
 /** Return an archive entry's path. Without the UTF-8 flag, which macOS omits, each character is a byte.

@@ -4,7 +4,15 @@ import { addAnnouncer } from "./announcer.js";
 import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
 import { menu } from "./dialogs.js";
-import { checkSize, convertData, downloadProject, listDropped, openFiles, SizeError } from "./disk.js";
+import {
+  checkSize,
+  convertData,
+  describeConverted,
+  downloadProject,
+  listDropped,
+  openFiles,
+  SizeError,
+} from "./disk.js";
 import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -56,13 +64,6 @@ function openProject(project, { text = "", warning = false, isViewed = false } =
 /** A project of another page is copied, so that this page finds it again.
  * @param {ProjectEntry} [entry] */
 const openEntry = (entry) => playground.show(saved.open(entry?.project ?? originals[0], false, entry?.name));
-
-/** @param {string[]} names of files that were read as Windows-1252 */
-function describeConverted(names) {
-  if (!names.length) return "";
-  const verbs = names.length > 1 ? "are not UTF-8, and were" : "is not UTF-8, and was";
-  return `${listNames(names.map(baseName))} ${verbs} read as Windows-1252. Check letters such as é and ü.`;
-}
 
 /** @param {import("./disk.js").Opened} opened */
 function listWarnings({ files, layout, converted, malformed, substituted }) {
@@ -119,7 +120,8 @@ function showOpened(opened) {
 async function open(chosen, substitute) {
   try {
     const opened = await openFiles(await chosen, substitute);
-    showOpened(convertData(opened, opened.layout ? [] : playground.project.files));
+    const { files, converted } = convertData(opened.files, opened.layout ? [] : playground.project.files);
+    showOpened({ ...opened, files, converted: [...opened.converted, ...converted] });
   } catch (error) {
     const text = `Nothing was opened: ${messageOf(error)}.`;
     if (error instanceof SizeError && fitsWithSilence(error.files, measureFiles(playground.project.files)))

@@ -3,6 +3,7 @@
 import { drawRemarks, drawReport, mentionWarnings, summarizeReport } from "./check-report.js";
 import { Comparison } from "./comparison.js";
 import { confirm, menu, Notice } from "./dialogs.js";
+import { describeConverted } from "./disk.js";
 import { button, download, el, icon } from "./dom.js";
 import { askDoubts } from "./doubts.js";
 import { FolderCode } from "./folder-code.js";
@@ -14,7 +15,7 @@ import { bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
 import { drawStatement } from "./statement.js";
 import { GatewayError } from "./student.js";
-import { findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
+import { escapePattern, findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
 import { count } from "./text.js";
 import { FieldRefusal } from "./token-gateway.js";
 
@@ -148,6 +149,7 @@ export class AuthorScreen {
     );
     this.parts = [toolbar, this.#notice.element, panes];
     this.#connectFields();
+    if (draft.converted.length) this.#notice.show(describeConverted(draft.converted));
     const error = errors.join("\n");
     this.#update(error ? { side: "report", check: { kind: "failed", error: new Error(error) } } : {});
   }
@@ -494,7 +496,13 @@ export class AuthorScreen {
       await this.#draft.add(files, this.#owner.limits?.bytes_max ?? 0);
       this.#fillEditor();
       await this.#drawPreview();
-      this.#notice.show(`Added to the other files: ${files.map(({ name }) => name).join(", ")}.`);
+      const names = files.map(({ name }) => name);
+      const text = `Added to the other files: ${names.join(", ")}. ${describeConverted(this.#draft.converted)}`;
+      const show = () => {
+        this.#draft.set("show", [...this.#draft.listNames("show"), ...names.map(escapePattern)]);
+        this.#writeSettings().catch((error) => this.#showError(error));
+      };
+      this.#notice.show(text, { action: ["Give to students", show] });
     };
     input.addEventListener("change", () => add().catch((error) => this.#showError(error)));
     input.click();

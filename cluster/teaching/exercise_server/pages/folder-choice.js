@@ -182,6 +182,7 @@ export class FolderChoiceScreen {
         ));
       if (!this.#heading.isConnected) return;
       if (isRead && !("show" in draft.state.values)) draft.set("show", this.shown);
+      draft.convert(draft.list("other"));
       this.#owner.begin(draft, opened.errors);
     } catch (error) {
       this.#notice.show(formatError(error), { error: true });

@@ -121,7 +121,7 @@ export class FolderCode {
       .flatMap((part) => this.#draft.list(part))
       .filter((file) => isSource(file) && !names.has(baseName(file.name)) && names.add(baseName(file.name)))
       .map(({ name, text }) => ({ name: `context/${name}`, text }));
-    const jars = this.#draft.state.files.filter(({ name }) => name.endsWith(".jar"));
+    const jars = this.#draft.state.files.filter(({ name }) => /(?<!-wrapper)\.jar$/.test(name));
     const markers = jars.map(({ name }) => ({ name: `context/${name}`, text: "" }));
     return [...context, ...taken, ...markers].map((file) => ({ ...file, access: "hidden" }));
   }

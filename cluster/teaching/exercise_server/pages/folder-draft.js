@@ -1,5 +1,6 @@
 // An assignment's folder while it is edited. The gateway says what each file is for, and changes assignment.yml.
 
+import { convertData } from "./disk.js";
 import { createDraftKey, FolderSaver, fetchSaved } from "./folder-saver.js";
 import { formatSize, keepBytes } from "./text.js";
 
@@ -63,6 +64,9 @@ export const decodeFolder = ({ files = {}, files_base64: others = {} }) => [
 export class FolderDraft extends EventTarget {
   /** Counts the edits. */
   edits = 0;
+  /** The files from the disk that were last read as Windows-1252.
+   * @type {string[]} */
+  converted = [];
   #gateway;
   /** @type {Promise<unknown>} */
   #settling = Promise.resolve();
@@ -206,7 +210,19 @@ export class FolderDraft extends EventTarget {
     if (files.reduce((sum, { size }) => sum + size, 0) > bytesMax)
       throw new Error(`an exercise from this page has at most ${formatSize(bytesMax)}`);
     for (const file of files) this.state.files.push({ ...(await readFile(file.name, file)), part: "other" });
+    this.convert(this.state.files.slice(-files.length));
     this.changed();
+  }
+
+  /** Make tables and texts from the disk readable for Java.
+   * @param {FolderFile[]} old */
+  convert(old) {
+    const { files, converted } = convertData(old, this.state.files);
+    this.converted = converted;
+    this.replace(
+      old,
+      files.map((file, at) => ({ ...file, part: old[at].part })),
+    );
   }
 
   /** Set a key of assignment.yml; null removes the key.

@@ -2,7 +2,7 @@
 
 import { button, el, icon, iconButton } from "./dom.js";
 import { labelField } from "./form-dialog.js";
-import { listRows } from "./test-rows.js";
+import { escapePattern, listRows } from "./test-rows.js";
 
 /** @typedef {import("./folder-draft.js").FolderDraft} FolderDraft */
 
@@ -72,7 +72,7 @@ export class FolderPoints {
 
   /** @type {(name: string, index: number, checked?: number | null) => HTMLElement} */
   #drawTest(name, index, checked) {
-    const key = name.replace(/[*?[]/g, "[$&]");
+    const key = escapePattern(name);
     /** The first matching pattern counts, so the test's own name goes first.
      * @param {unknown} value */
     const store = (value) => {

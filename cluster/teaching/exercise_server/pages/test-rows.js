@@ -27,6 +27,9 @@ export function findEmptyCall(draft) {
   return index < 0 ? "" : nameCall(index);
 }
 
+/** @param {string} name */
+export const escapePattern = (name) => name.replace(/[*?[]/g, "[$&]");
+
 /** Whether a pattern of `hidden` names a test, as with Python's `fnmatch`.
  * @type {(pattern: string, name: string) => boolean} */
 function matches(pattern, name) {
@@ -137,23 +140,26 @@ export class TestRows {
   /** @param {string} name */
   #drawInput(name) {
     const draft = this.#draft;
-    /** The field hides the line break with which a file ends.
+    /** The field hides the line break with which a file ends. A file under `leave_out` counts again after an edit.
      * @type {(label: string, file: string, empty: string | null, placeholder: string) => HTMLElement} */
     const drawFile = (label, file, empty, placeholder) => {
-      const shown = (draft.find(file)?.text ?? "").replace(/\r?\n$/, "");
-      return drawText(
-        label,
-        shown,
-        (text) => draft.write(file, text ? `${text}\n` : empty, "rows"),
-        placeholder,
-      );
+      const listLeftOut = () => draft.listNames("leave_out");
+      const shown = listLeftOut().includes(file) ? "" : (draft.find(file)?.text ?? "").replace(/\r?\n$/, "");
+      /** @param {string} text */
+      const store = (text) => {
+        draft.write(file, text ? `${text}\n` : empty, "rows");
+        const others = listLeftOut().filter((other) => other !== file);
+        if (others.length < listLeftOut().length) setNames(draft, "leave_out", others);
+      };
+      return drawText(label, shown, store, placeholder);
     };
     const remove = () => {
       for (const file of [`${name}.in`, `${name}.out`]) draft.write(file, null, "rows");
       this.#renameTests(new Map([[name, ""]]));
       this.#redraw("#add-input");
     };
-    const expectsNothing = draft.find(`${name}.out`)?.text.trim() === "";
+    const isLeftOut = draft.listNames("leave_out").includes(`${name}.out`);
+    const expectsNothing = !isLeftOut && draft.find(`${name}.out`)?.text.trim() === "";
     return this.#drawRow(
       name,
       remove,
