@@ -36,6 +36,7 @@ from cluster.teaching.exercise_server.service.credentials import (
     TeacherCredential,
 )
 from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, record_grades
+from cluster.teaching.exercise_server.service.rules import begin_own_rules
 from cluster.teaching.exercise_server.store import courses, exercises, lti, rosters
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
@@ -249,7 +250,10 @@ class VerifiedLaunch:
         """Return the launch's course, which has the exercise from now on."""
         launch = self.launch
         title = _clean(launch.context.title if launch.context else None)
-        return courses.register(engine.execute, exercise, self.platform.issuer, launch.course, title).course
+        rules = begin_own_rules(exercise.rules, engine.now(self.local))
+        return courses.register(
+            engine.execute, exercise, self.platform.issuer, launch.course, title, rules
+        ).course
 
     def _sign(self, credential: Credential | TeacherCredential) -> str:
         return credential.sign(self.key.secret)

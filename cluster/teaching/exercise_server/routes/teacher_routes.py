@@ -24,7 +24,6 @@ from cluster.api.exercises import (
     ExerciseList,
     Publication,
     Rules,
-    RulesAsked,
     RulesChange,
 )
 from cluster.api.gradebook import CourseRulesAsked, Task
@@ -47,7 +46,12 @@ from cluster.teaching.exercise_server.service.documents import Totals, describe_
 from cluster.teaching.exercise_server.service.preview import Snapshot, add_preview, open_change
 from cluster.teaching.exercise_server.service.publication import NewVersion, find_extent, store_publication
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED
-from cluster.teaching.exercise_server.service.rules import change_own_rules, change_rules, list_overrides
+from cluster.teaching.exercise_server.service.rules import (
+    begin_own_rules,
+    change_own_rules,
+    change_rules,
+    list_overrides,
+)
 from cluster.teaching.exercise_server.service.standings import resolve_version
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import (
@@ -116,6 +120,7 @@ class TeacherRoutes:
             Rules(),
             manual=loaded.manual,
             seal=loaded.seal,
+            is_weighted=bool(loaded.manual and loaded.version.rubric.assignment.settings.out_of),
         )
 
         new = NewVersion(first, content, await self._find_same_tests(request, first, loaded))
@@ -282,7 +287,7 @@ class TeacherRoutes:
             if offering is None and (teacher.link or record.platform):
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "the course has no such exercise")
             refuse_archived(record)
-            own_rules = offering.own_rules if offering else RulesAsked()
+            own_rules = offering.own_rules if offering else begin_own_rules(scope.exercise.rules, scope.now)
             own_rules = change_own_rules(scope.exercise.rules, own_rules, asked, asked.inherit)
             if offering is None and not courses.can_offer(engine, record, exercise):
                 text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"

@@ -272,7 +272,7 @@ def describe_student(
     )
     if not (standing.version.manual and provisional and provisional.attempt):
         return described
-    counted = next(each for each in own if each.number == provisional.attempt)
+    counted = next(each for each in standing.weighted if each.number == provisional.attempt)
     marks = standing.find_marks(counted.number)
     others = [number for number, each in record.marks.items() if each.points and number != counted.number]
     return msgspec.structs.replace(

@@ -64,8 +64,10 @@ def save_marks(scope: Scope, student: StudentRecord, number: int, asked: MarksAs
     engine.lock_out_last_release()  # it would delete the marks with its next change for this student
     if not exercises.set_adjustments(engine, scope.exercise.tenant, changed):
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
-    scope.record_grades(Reason("manual", f"{author} marked attempt {number}"), student)
-    if points != earlier.points:
+    marked = ", ".join(name for name in parts if points.get(name) != earlier.points.get(name))
+    description = f"{author} marked attempt {number}" + (marked and f": {marked}")
+    scope.record_grades(Reason("manual", description, is_always_kept=bool(marked)), student)
+    if marked:
         lti.confirm(engine.execute, student.id)
     return marks
 

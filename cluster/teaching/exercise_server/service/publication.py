@@ -25,11 +25,16 @@ from cluster.api.exercises import STUDENTS_MAX, Publication, Rules, RulesAsked
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
-from cluster.teaching.exercise_server.service.rules import change_own_rules, change_rules, list_overrides
+from cluster.teaching.exercise_server.service.rules import (
+    begin_own_rules,
+    change_own_rules,
+    change_rules,
+    list_overrides,
+)
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
 from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, refuse_archived
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
-from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
+from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.scratch import Extent
 
@@ -69,8 +74,9 @@ def store_publication(
     refuse_archived(course)
     offering = courses.find_offering(execute, course, exercise.id) if course else None
     is_for_one_course = bool(course or asked.course) and _has_others(execute, exercise.id, course)
+    own_rules = offering.own_rules if offering else begin_own_rules(exercise.rules, now)
     rules, own_rules = _divide_rules(
-        exercise.rules, offering, asked.rules, is_for_one_course=is_for_one_course
+        exercise.rules, own_rules, asked.rules, is_for_one_course=is_for_one_course
     )
     if course and not offering and not courses.can_offer(engine, course, exercise.id):
         text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
@@ -103,10 +109,9 @@ def _number_version(earlier: ExerciseRecord | None, first: ExerciseRecord) -> Ex
 
 
 def _divide_rules(
-    rules: Rules, offering: Offering | None, asked: RulesAsked, *, is_for_one_course: bool
+    rules: Rules, own_rules: RulesAsked, asked: RulesAsked, *, is_for_one_course: bool
 ) -> tuple[Rules, RulesAsked]:
     """Return the exercise's new rules, and those that the publication's course overrides."""
-    own_rules = offering.own_rules if offering else RulesAsked()
     if is_for_one_course:
         own_rules = change_own_rules(rules, own_rules, msgspec.structs.replace(asked, practice=UNSET))
         return change_rules(rules, RulesAsked(practice=asked.practice)), own_rules

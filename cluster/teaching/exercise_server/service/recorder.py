@@ -28,10 +28,15 @@ STALE_MAX = 100
 
 @attrs.frozen
 class Reason:
-    """The cause of a change, and its description for people."""
+    """The cause of a change, and its description for people.
+
+    Attributes:
+        is_always_kept: the history gets it even if the grade stays, as when a part is still unmarked.
+    """
 
     cause: Cause
     description: str
+    is_always_kept: bool = False
 
     def attribute(self, author: str) -> Reason:
         """Return the reason with its author, if there is a name."""
@@ -137,7 +142,7 @@ class _Recording:
         )
         source = f"{counted.number}.{counted.version}" if counted else ""
         changes = earlier.changes
-        if (points, points_max) != (earlier.points, earlier.points_max):
+        if reason.is_always_kept or (points, points_max) != (earlier.points, earlier.points_max):
             changes += 1
             time = datetime.fromtimestamp(self._now, UTC)
             change = GradeChange(time, points, points_max, reason.cause, _describe(reason, standing))

@@ -54,6 +54,11 @@ def change_rules(rules: Rules, asked: RulesAsked) -> Rules:
     return changed
 
 
+def begin_own_rules(rules: Rules, now: float) -> RulesAsked:
+    """Return the overrides of a course that gets an exercise. A past release was meant for another class."""
+    return RulesAsked(release=None) if rules.release and rules.release.timestamp() <= now else RulesAsked()
+
+
 def change_own_rules(
     rules: Rules, own_rules: RulesAsked, asked: RulesAsked, inherited: Collection[str] = ()
 ) -> RulesAsked:

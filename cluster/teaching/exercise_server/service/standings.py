@@ -29,6 +29,7 @@ from cluster.teaching.scoring.gradebook.grades import (
     compute_grade,
     is_late,
     list_in_doubt,
+    scale_attempt,
     scale_points,
 )
 from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE
@@ -83,7 +84,7 @@ class Standing:
             return grade
         marks = self.find_marks(grade.attempt)
         given = marks.points if marks else {}
-        counted = [each for each in self.attempts if each.number == grade.attempt]
+        counted = [each for each in self.weighted if each.number == grade.attempt]
         grade = compute_grade(add_marks(counted, sum(given.values()), sum(parts.values())), self.rules)
         unmarked = tuple(name for name in parts if name not in given)
         return grade and msgspec.structs.replace(grade, unmarked=unmarked or msgspec.UNSET)
@@ -95,7 +96,14 @@ class Standing:
         Marking then never changes the choice, and with equal marks, late work never lowers the grade.
         """
         maximum = sum(self.version.manual.values())
-        return add_marks(self.attempts, maximum, maximum)
+        return add_marks(self.weighted, maximum, maximum)
+
+    @property
+    def weighted(self) -> Sequence[AttemptSummary]:
+        """The attempts out of the points that this version leaves to the tests, even before a regrade."""
+        version = self.version
+        rest = round(version.points_max - sum(version.manual.values()), 2)
+        return [scale_attempt(each, rest) for each in self.attempts] if version.is_weighted else self.attempts
 
     def find_marks(self, attempt: int | None) -> Marks | None:
         """Return an attempt's marks for the parts of this version, out of their present maximums."""

@@ -163,12 +163,18 @@ def list_exercises(execute: Execute, course: CourseRecord) -> list[tuple[Offerin
 
 
 def register(
-    execute: Execute, exercise: ExerciseRecord, platform: str, context: str, title: str = ""
+    execute: Execute,
+    exercise: ExerciseRecord,
+    platform: str,
+    context: str,
+    title: str = "",
+    first_rules: RulesAsked | None = None,
 ) -> Offering:
     """Record that a platform's course has an exercise, even beyond the quota.
 
     Args:
         title: renames the course. A new one without a title is named after the platform's id for it.
+        first_rules: those that the course overrides if it gets the exercise now.
     """
     course = find_on_platform(execute, exercise.tenant, platform, context)
     if course is None:
@@ -176,7 +182,10 @@ def register(
     elif title and title != course.name:
         course = attrs.evolve(course, name=title)
         update(execute, course)
-    return find_offering(execute, course, exercise.id) or offer(execute, course, exercise.id)
+    if (offering := find_offering(execute, course, exercise.id)) is None:
+        offering = attrs.evolve(offer(execute, course, exercise.id), own_rules=first_rules or RulesAsked())
+        set_own_rules(execute, offering)
+    return offering
 
 
 def can_offer(engine: Engine, course: CourseRecord, exercise: str) -> bool:

@@ -71,6 +71,7 @@ class VersionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         manual: the maximums of the parts that a person marks. `points_max` includes them.
         seal: see `Rubric.seal`.
+        is_weighted: `out_of` and `manual` together fix the tests' share of the grade.
     """
 
     number: int
@@ -79,6 +80,7 @@ class VersionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     protected: bool
     manual: dict[str, float] = {}
     seal: str = ""
+    is_weighted: bool = False
 
     @property
     def needs_release(self) -> bool:
@@ -90,6 +92,7 @@ class _BesideRules(msgspec.Struct, frozen=True, omit_defaults=True):
 
     manual: dict[str, float] = {}
     seal: str = ""
+    is_weighted: bool = False
 
 
 class _BesideAdjustments(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -123,11 +126,18 @@ class ExerciseRecord:
     pinned: VersionRecord | None = None
     manual: dict[str, float] = attrs.field(factory=dict, hash=False)
     seal: str = ""
+    is_weighted: bool = False
 
     @property
     def newest(self) -> VersionRecord:
         return VersionRecord(
-            self.version, self.title, self.points_max, self.protected, self.manual, self.seal
+            self.version,
+            self.title,
+            self.points_max,
+            self.protected,
+            self.manual,
+            self.seal,
+            self.is_weighted,
         )
 
     def with_version(self, version: VersionRecord) -> ExerciseRecord:
@@ -140,6 +150,7 @@ class ExerciseRecord:
             protected=version.protected,
             manual=version.manual,
             seal=version.seal,
+            is_weighted=version.is_weighted,
         )
 
 
@@ -291,7 +302,7 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
             record.version,
             record.points_max,
             int(record.protected),
-            _encode_together(record.rules, _BesideRules(record.manual, record.seal)),
+            _encode_together(record.rules, _BesideRules(record.manual, record.seal, record.is_weighted)),
         ),
     )
     set_rules(engine, record.id, record.rules)

@@ -43,6 +43,16 @@ def add_marks(attempts: Sequence[AttemptSummary], points: float, maximum: float)
     return [add(each) if each.status == "graded" else each for each in attempts] if maximum else attempts
 
 
+def scale_attempt(attempt: AttemptSummary, maximum: float) -> AttemptSummary:
+    """Return a graded attempt with its points out of another maximum."""
+    if attempt.status != "graded" or attempt.points_max == maximum:
+        return attempt
+    points, kept = (
+        each and scale_points(each, attempt.points_max, maximum) for each in (attempt.points, attempt.kept)
+    )
+    return replace(attempt, points=points, points_max=maximum, kept=kept)
+
+
 def list_in_doubt(attempts: Sequence[AttemptSummary], rules: Rules) -> list[AttemptSummary]:
     """Return the attempts in doubt that would give another grade if they earned every point, or none."""
     doubtful = [each for each in attempts if each.doubt and not is_corrected(each, attempts, rules)]

@@ -15,6 +15,8 @@ from tests.support.exam_world import PARTS, build_exam, locate, mark, publish_ex
 from tests.support.exercise_world import describe_publication
 from tests.support.fake_gateway import JOB
 from tests.support.gradebook_world import DAY, GradebookWorld, world_fixture  # noqa: F401 (a fixture)
+from tests.support.lti_platform import INSTRUCTOR
+from tests.support.lti_world import TOOL
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 VERDICTS = (
@@ -175,6 +177,25 @@ def test_a_release_waits_for_a_moved_deadline_and_closing_ends_only_the_time_of_
     assert list_sealed() == [True, True]
     world.ask("PATCH", "", {"closed": True})
     assert list_sealed() == [False, True]
+
+
+@pytest.mark.parametrize("is_published", [True, False])
+def test_a_new_course_does_not_inherit_the_release_of_an_earlier_class(world, is_published):
+    publish_exam(world, sealed=True)
+    release(world)
+    course = world.ask("POST", "/v1/courses", {"name": "Spring"})["id"]
+    if is_published:
+        publish_exam(world, course="Spring", sealed=True)
+    else:
+        world.ask("PATCH", f"/courses/{course}", {})
+    link = world.ask("POST", f"/v1/courses/{course}/students", {"students": [{"id": "c"}]})["students"][0]
+    (own,) = world.ask("GET", "/v1/student/course", token=link["credential"])["exercises"]
+    code = world.ask("POST", "/v1/teacher/offers", {"exercises": [world.id]})["code"]
+    world.platform.enter_code(
+        TOOL, world.platform.launch(TOOL, None, "t", role=INSTRUCTOR, course="c9")[2], code
+    )
+    views = own, world.view(world.admit(course="c9")), world.view(world.first)
+    assert ["sealed" in each for each in views] == [True, True, False]
 
 
 def test_a_sealed_attempt_without_points_waits_for_the_teacher(world):

@@ -52,6 +52,15 @@ def test_marks_survive_a_regrade_follow_the_penalty_and_give_way_to_manual_point
     assert world.adjust(world.first, points=13)["student"]["points"] == 13
 
 
+@pytest.mark.parametrize(("out_of", "expected"), [({"out_of": 10.0}, [3, 7.5, 10]), ({}, [1.5, 6, 8])])
+def test_parts_that_are_added_later_take_their_share_of_out_of_before_a_regrade(world, out_of, expected):
+    publish_exam(world, out_of=2.0)
+    world.solve(world.first, "v3=3")
+    publish_exam(world, manual=PARTS, **out_of)
+    student = mark(world, world.first, points=FULL)["student"]
+    assert [student[key] for key in ("tests", "points", "points_max")] == expected
+
+
 def test_the_marker_is_told_when_another_attempt_comes_to_count(world):
     publish_exam(world, manual=PARTS)
     world.solve(world.first, "v3=2")
@@ -62,7 +71,7 @@ def test_the_marker_is_told_when_another_attempt_comes_to_count(world):
     late = mark(world, world.first, points={"Design": 4})
     assert late["warnings"] == ["attempt 3 counts, so the marks of attempt 1 give no points"]
     assert [late["student"][key] for key in ("points", "counted", "marked_attempt")] == [None, 3, 1]
-    assert list_causes(world, world.first)[-1] == "attempt 3 was graded; attempt 3 waits for marks"
+    assert list_causes(world, world.first)[-2] == "attempt 3 was graded; attempt 3 waits for marks"
 
 
 def test_late_work_with_slightly_better_tests_does_not_put_the_marks_under_its_penalty(world):
@@ -86,7 +95,10 @@ def test_a_marker_who_has_not_read_the_last_marks_gets_409_and_a_retry_succeeds(
     comments = [COMMENT, COMMENT | {"line": 0, "text": "Fine"}, COMMENT | {"line": 0}]
     marks = mark(world, world.first, token=lee, points={"Comments": 2}, comments=comments)["marks"]
     assert [each["author"] for each in marks["comments"]] == ["Kim Müller", "Lee", "Lee"]
-    assert list_causes(world, world.first) == ["Lee marked attempt 1"]
+    assert list_causes(world, world.first) == [
+        "Kim Müller marked attempt 1: Design; attempt 1 waits for marks",
+        "Lee marked attempt 1: Comments",
+    ]
     assert world.ask("GET", "/comments", token=kim)["comments"] == [COMMENT["text"], "Fine"]
 
 
