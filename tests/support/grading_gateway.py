@@ -74,6 +74,8 @@ class GradingGateway:
                     "request": {"request_bytes": 100_000, "source_bytes": 1},
                     "preparations": [],
                 }
+            if path.startswith("/v1/exercises?name="):
+                return 200, {"exercises": []}
             if path.startswith("/v1/files/"):
                 name = path.rpartition("/")[2]
                 if method == "PUT":
