@@ -78,15 +78,18 @@ def test_links_and_examples_are_further_projects_and_a_restart_shows_the_users_o
     assert page.list_projects()[:2] == ["Other", "Week9"]
 
 
-@pytest.mark.parametrize("hears", [True, False], ids=["following", "asleep"])
-def test_an_old_browser_tab_takes_back_no_edit_of_another_tab(page: Playground, url, hears):
+@pytest.mark.parametrize("tab", ["following", "catching up", "asleep"])
+def test_an_old_browser_tab_takes_back_no_edit_of_another_tab(page: Playground, url, tab):
     page.load({"A.java": "class A { }", "B.java": "class B { }"})
+    hears = tab != "asleep"
+    if tab != "catching up":
+        page.script("Object.defineProperty(document, 'hidden', {value: true})")
     first = page.chrome.current_window_handle
     page.chrome.switch_to.new_window()
     try:
         page.chrome.get(url)
         page.get("#java")
-        if not hears:
+        if tab != "following":
             page.script("BroadcastChannel.prototype.postMessage = () => {}")
         page.paste("class A { int second; }")
         page.until(lambda: "second" in json.dumps(read_stored(page)), "the edit is stored")
@@ -126,7 +129,7 @@ def test_a_double_click_deletes_one_file_which_can_be_restored_later_and_is_in_n
     assert page.tabs() == ["A.java", "B.java"]
 
 
-def test_a_double_click_spares_the_next_button_and_a_project_of_deleted_files_is_listed(page: Playground):
+def test_a_second_click_is_ignored_and_a_project_of_deleted_files_is_listed(page: Playground):
     page.load({"A.java": "class A { }", "notes.txt": ""})
     page.click("Delete file")
     page.script("root.querySelector('#notice button').dispatchEvent(new MouseEvent('click', {detail: 2}))")

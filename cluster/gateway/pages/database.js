@@ -16,10 +16,12 @@ let database;
  * @returns {Promise<ProjectEntry[] | null>} */
 export async function readEntries() {
   try {
-    const request = indexedDB.open("javacluster", 1);
-    request.onupgradeneeded = () => request.result.createObjectStore(STORE, { keyPath: "key" });
-    database = await resultOf(request);
-    database.onversionchange = () => database?.close();
+    if (!database) {
+      const request = indexedDB.open("javacluster", 1);
+      request.onupgradeneeded = () => request.result.createObjectStore(STORE, { keyPath: "key" });
+      database = await resultOf(request);
+      database.onversionchange = () => database?.close();
+    }
     return await resultOf(database.transaction(STORE).objectStore(STORE).getAll());
   } catch {
     return null;

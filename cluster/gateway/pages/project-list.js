@@ -41,6 +41,7 @@ export class ProjectList extends EventTarget {
     // A browser that forbids storage may forbid channels too.
     if (stored) this.#tabs = new BroadcastChannel("javacluster:projects");
     this.#tabs?.addEventListener("message", ({ data }) => this.#follow(data));
+    document.addEventListener("visibilitychange", () => document.hidden || this.#catchUp());
     const { added, forget } = listOldProjects(parseProject);
     if (added.length && (await this.#change({ removed: added.map(({ key }) => key), added }))) forget();
   }
@@ -120,6 +121,17 @@ export class ProjectList extends EventTarget {
   #apply({ removed, added }) {
     const kept = this.entries.filter(({ key }) => !removed.includes(key));
     this.entries = [...added, ...kept].sort((one, other) => other.changed - one.changed);
+  }
+
+  /** A tab that closes or reloads stores its last edit, but ends before it can tell the others. */
+  async #catchUp() {
+    const known = this.entries;
+    await this.#writing;
+    const stored = await readEntries();
+    if (!stored || known !== this.entries || this.#refused.size) return;
+    /** @type {(some: ProjectEntry[], others: ProjectEntry[]) => ProjectEntry[]} */
+    const subtract = (some, others) => some.filter(({ key }) => !others.some((other) => other.key === key));
+    this.#follow({ removed: subtract(known, stored).map(({ key }) => key), added: subtract(stored, known) });
   }
 
   /** @param {ProjectChange} change that another tab has made */
