@@ -1,6 +1,6 @@
 // Dialogs, menus and notices.
 
-import { button, el, icon, iconButton, ignoreDoubleClicks } from "./dom.js";
+import { button, el, icon, iconButton } from "./dom.js";
 
 /** Pixels. With less room below its button, a menu covers the button. */
 const MENU_HEIGHT_MIN = 140;
@@ -77,7 +77,6 @@ export function confirm(parent, title, text, action) {
       button({ class: "primary" }, () => dialog.close("confirmed"), action),
     ),
   );
-  ignoreDoubleClicks(dialog); // its button may appear under the pointer
   parent.append(dialog);
   dialog.showModal();
   dialog.focus(); // Orca says nothing if a button gets the first focus

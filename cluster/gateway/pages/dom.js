@@ -32,25 +32,15 @@ export const svg = (name, attributes = {}, ...children) =>
 /** @param {string} id */
 export const $ = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
-/** @type {HTMLButtonElement | undefined} */
-let clicked;
+/** The attribute of a button that people click several times in a row, such as Next. */
+export const REPEATS = { "data-repeats": true };
 
-/** The second click of a double click does nothing on a button that has only just come under the pointer.
+/** A double click counts once. Its second click would open a second dialog, or hit what has come under the pointer.
  * @type {(attributes: Attributes, action: () => unknown, ...children: (Node | string)[]) => HTMLButtonElement} */
 export function button(attributes, action, ...children) {
   const element = el("button", { type: "button", ...attributes }, ...children);
-  element.addEventListener("click", ({ detail }) => {
-    if (detail > 1 && element !== clicked) return;
-    clicked = element;
-    action();
-  });
+  element.addEventListener("click", ({ detail }) => (detail < 2 || "repeats" in element.dataset) && action());
   return element;
-}
-
-/** Let only the first click of a double click reach an element's listeners and children.
- * @param {HTMLElement} element */
-export function ignoreDoubleClicks(element) {
-  element.addEventListener("click", (event) => event.detail > 1 && event.stopImmediatePropagation(), true);
 }
 
 /** Redraw a container. If one of its buttons had the focus, the button in its place gets it.

@@ -1,7 +1,7 @@
 // A playground: a workspace and a runner, with their toolbar and the saved project.
 
 import { Notice } from "./dialogs.js";
-import { button, el, icon, ignoreDoubleClicks } from "./dom.js";
+import { button, el, icon } from "./dom.js";
 import { contentOf, hasOnlyTests, isTest, stemOf } from "./project.js";
 import { Runner } from "./runner.js";
 import { SavedProjects } from "./saved.js";
@@ -27,7 +27,9 @@ export class Playground {
   /** The text of the last announcement; it is in the page while the notice shows it.
    * @type {Element | null} */
   #announced = null;
-  #runButton = el("button", { type: "button", id: "run", class: "primary" });
+  #runButton = button({ id: "run", class: "primary" }, () =>
+    this.runner.running ? this.runner.stop() : this.#run(),
+  );
   #stepButton = button(
     { id: "step", title: "Step through the program, and see its variables and objects" },
     () => this.#step(),
@@ -181,11 +183,6 @@ export class Playground {
   }
 
   #listen() {
-    ignoreDoubleClicks(this.#runButton); // a second Stop would discard the program's files
-    this.#runButton.addEventListener("click", () => {
-      if (this.runner.running) this.runner.stop();
-      else this.#run();
-    });
     const scheduleSave = () => {
       this.#saveTimer ||= setTimeout(() => this.save(), SAVE_DELAY_MS);
     };

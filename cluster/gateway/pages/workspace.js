@@ -2,7 +2,7 @@
 
 import { Assistant } from "./assist.js";
 import { ask, menu } from "./dialogs.js";
-import { button, download, el, icon, iconButton, ignoreDoubleClicks, keepFocus } from "./dom.js";
+import { button, download, el, icon, iconButton, keepFocus } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
@@ -105,7 +105,6 @@ export class Workspace extends EventTarget {
       this.#renameButton,
       this.#removeButton,
     );
-    ignoreDoubleClicks(actions);
     const keys = el(
       "span",
       { id: "editor-keys" },

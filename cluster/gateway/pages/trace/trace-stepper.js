@@ -2,7 +2,7 @@
 // The playground loads this module, and with it the layout library, for its first trace.
 
 import { menu } from "./dialogs.js";
-import { button, download, el, icon } from "./dom.js";
+import { button, download, el, icon, REPEATS } from "./dom.js";
 import { baseName, findSource, isVisible } from "./project.js";
 import { count, fromBase64 } from "./text.js";
 import { Diagram } from "./trace-diagram.js";
@@ -215,7 +215,7 @@ export class Stepper {
 
   /** @type {(name: Parameters<typeof icon>[0], label: string, key: string, find: () => number) => HTMLElement} */
   #drawButton(name, label, key, find) {
-    const attributes = { class: "square", "aria-label": label, title: `${label} (${key})` };
+    const attributes = { ...REPEATS, class: "square", "aria-label": label, title: `${label} (${key})` };
     return button(attributes, () => this.#show(find()), icon(name));
   }
 
@@ -226,7 +226,7 @@ export class Stepper {
       this.#overview.setAttribute("aria-pressed", "false");
       this.#onChange();
     };
-    return button({ class: "plain", "aria-label": label, title: label }, zoom, sign);
+    return button({ ...REPEATS, class: "plain", "aria-label": label, title: label }, zoom, sign);
   }
 
   /** @returns {[string, () => unknown][]} */

@@ -21,7 +21,7 @@
 import { CodeViewer } from "./code-viewer.js";
 import { editExtension, editPoints } from "./corrections.js";
 import { Notice } from "./dialogs.js";
-import { button, el, icon, keepFocus } from "./dom.js";
+import { button, el, icon, keepFocus, REPEATS } from "./dom.js";
 import { decideDoubts } from "./doubts.js";
 import { DRAFT, drawDraft, drawDraftRow } from "./draft-review.js";
 import {
@@ -99,11 +99,15 @@ export class ReviewScreen {
   #name = el("h2", { tabindex: -1 });
   #position = el("span", { class: "muted" });
   #previous = button(
-    { "aria-label": "Previous student" },
+    { ...REPEATS, "aria-label": "Previous student" },
     () => this.#saveAnd(() => this.#step(-1)),
     "Previous",
   );
-  #next = button({ "aria-label": "Next student" }, () => this.#saveAnd(() => this.#step(1)), "Next");
+  #next = button(
+    { ...REPEATS, "aria-label": "Next student" },
+    () => this.#saveAnd(() => this.#step(1)),
+    "Next",
+  );
   #facts = el("dl", { id: "rules" });
   #corrections = el("div", { id: "corrections" });
   #warnings = el("div");

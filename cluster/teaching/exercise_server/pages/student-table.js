@@ -1,6 +1,6 @@
 // A table of students with search, filters, sorting and pages. Only one page is in the document.
 
-import { button, el } from "./dom.js";
+import { button, el, REPEATS } from "./dom.js";
 
 const PAGE_ROWS = 50;
 const COLLATOR = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
@@ -55,8 +55,8 @@ export class StudentTable {
   #head = el("tr");
   #body = el("tbody");
   #range = el("span", { class: "muted", role: "status" });
-  #previous = button({}, () => this.#turn(-1), "Previous");
-  #next = button({}, () => this.#turn(1), "Next");
+  #previous = button(REPEATS, () => this.#turn(-1), "Previous");
+  #next = button(REPEATS, () => this.#turn(1), "Next");
   #empty = el("p", { class: "nothing" });
 
   constructor() {
