@@ -26,4 +26,5 @@ def format_points(grade: Student | StudentGrade | Score | GradeChange | None) ->
     """Return points with their maximum; `-` if there are none."""
     if grade is None or grade.points is None:
         return "-"
-    return f"{number(grade.points)}/{number(grade.points_max or 0)}"
+    remark = " (unmarked)" if isinstance(grade, StudentGrade) and grade.unmarked else ""
+    return f"{number(grade.points)}/{number(grade.points_max or 0)}{remark}"

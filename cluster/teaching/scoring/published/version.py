@@ -14,12 +14,14 @@ from cluster.formatting import abbreviate
 from cluster.limits import MIB
 from cluster.migrations.exercise_versions import upgrade_rubric
 from cluster.source.declarations import read_declarations
-from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.published.codec import Codec, count_values
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
-from cluster.teaching.scoring.tasks.visible_part import find_given
+from cluster.teaching.scoring.tasks.visible_part import find_given, is_test_utility
 
 STATEMENT_MAX = 100_000
 """Characters of a statement."""
@@ -160,6 +162,16 @@ def decode_version(data: bytes) -> Version:
         raise ConfigError(f"it is damaged ({type(error).__name__})") from error
 
 
+def _omit_runners(assignment: Assignment, given: Sequence[SourceFile]) -> Sequence[SourceFile]:
+    """Leave out JUnit code that nothing uses, such as an autograder's runner: it would break each run."""
+    if assignment.faulty:  # students' own tests may need it
+        return given
+    named = assignment.settings.provided_files
+    kept = [each for each in given if not is_test_utility(each) or matches_pattern(each.path, named)]
+    users = (*kept, *assignment.select(Role.STUDENT, Role.TEST))
+    return [*kept, *find_reachable(given, collect_words(each.text for each in users))]
+
+
 def _select_public(rubric: Rubric, shown: Sequence[str]) -> Iterator[PublicFile]:
     """Yield the starter code, the classes and resources that it is given, and the files of `shown`."""
     assignment = rubric.assignment
@@ -167,7 +179,7 @@ def _select_public(rubric: Rubric, shown: Sequence[str]) -> Iterator[PublicFile]
     if unknown := [each for each in shown if not any(matches_pattern(path, [each]) for path in paths)]:
         raise ConfigError(f"no test, provided class or data file matches {abbreviate(unknown)}")
     hidden = {item.unit.test_class.partition("$")[0] for item in rubric.items if item.unit and item.hidden}
-    given = find_given(assignment)
+    given = _omit_runners(assignment, find_given(assignment))
     for source in assignment.sources:
         is_shown = matches_pattern(source.path, shown)
         if is_shown and not hidden.isdisjoint(read_declarations(source.text).names()):

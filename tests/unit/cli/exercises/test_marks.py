@@ -3,6 +3,8 @@
 import attrs
 from msgspec.structs import replace
 
+from cluster.api.exercises import StudentGrade
+from cluster.cli.exercises.tables import format_points
 from tests.support.exercise_world import describe_publication
 
 
@@ -26,6 +28,10 @@ def test_marks_need_a_confirmation_to_be_replaced_and_reach_the_student_with_the
     assert "unmarked: Good design" in teacher.command("exercises", "students", "twice").output
     assert world.call("GET", "/v1/student", world.first)[1]["grade"] is None
     assert "1 student will get no grade" in teacher.command("exercises", "release", "twice").output
+
+
+def test_provisional_points_as_in_the_preview_of_a_regrade_say_that_they_are_unmarked():
+    assert format_points(StudentGrade(4, 10, 1, unmarked=("Design",))) == "4/10 (unmarked)"
 
 
 def test_a_link_carries_the_name_of_its_holder(teacher):

@@ -50,6 +50,16 @@ def test_students_see_the_starter_code_and_what_it_is_given(tmp_path):
     }
 
 
+def test_students_get_no_junit_code_that_only_runs_the_tests(tmp_path):
+    files = {
+        "src/main/java/Runner.java": "import org.junit.runner.*; class Runner { SecretTest all; }",
+        "src/main/java/Checks.java": "import org.junit.Assert; class Checks { }",
+        "src/main/java/Payer.java": "interface Payer { Checks CHECKS = null; }",
+    }
+    names = {file.name for file in publish(made(tmp_path, **PROJECT | files)).files}
+    assert ("Runner.java" in names, "Checks.java" in names) == (False, True)
+
+
 def test_further_files_are_shown_on_request_unless_they_have_hidden_tests(tmp_path):
     made(tmp_path, **PROJECT)
     version = publish(tmp_path, "*/BankTest.java", "*/answers.txt")
