@@ -9,7 +9,7 @@ import pytest
 from cluster.api.exercises import RulesAsked
 from cluster.api.gradebook import AdjustmentsAsked
 from tests.browser.accessibility import Listener, list_barriers
-from tests.browser.pages import ExercisePage
+from tests.browser.pages import ExercisePage, resize
 from tests.browser.students import Class
 
 
@@ -41,6 +41,13 @@ def test_the_time_left_follows_the_gateways_clock_and_is_said_at_ten_and_two_min
         assert page.text("#time-left") == shown
         assert said.endswith(warning) if warning else "left" not in said
     assert list_barriers(page) == []
+    late = RulesAsked(deadline=after(hours=-1), late_until=after(minutes=90))
+    group.client.exercises.change(group.exercise, late)
+    resize(browser, 375, 667)
+    refresh(page)
+    page.wait_for("#time-left", "for late work")
+    page.click("Task")
+    assert not page.overflows()
 
 
 def test_the_page_asks_more_often_only_for_ten_minutes_after_an_end(browser, url):
