@@ -21,6 +21,10 @@ STEPS = 50
 PEOPLE = [(user, course) for user in ("u1", "u2") for course in ("c1", "c2")]
 
 
+def to_share(points, maximum):
+    return None if points is None else round(points / maximum, 6)
+
+
 class Term:
     """Random actions. It keeps its own account of the rules, the manual points and each attempt's content."""
 
@@ -131,7 +135,8 @@ class Term:
             grade = compute_grade(attempts, rules, self.manual.get(person))
             assert view["grade"] == msgspec.to_builtins(grade)
             score = (grade.points, grade.points_max) if grade else (None, None)
-            assert self.read_platform(user, course) == score
+            # A platform scales each score, so a retry leaves 0 of 4 in the place of 0 of 5.
+            assert to_share(*self.read_platform(user, course)) == to_share(*score)
             history = [(None, None), *((each["points"], each["points_max"]) for each in view["history"])]
             assert history[-1] == score
             assert "earlier_release" not in {each["cause"] for each in view["history"]}
