@@ -394,6 +394,17 @@ def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, t
 
 
 @pytest.mark.lengthy
+def test_points_of_one_test_cannot_replace_an_imported_scheme(browser, url, tmp_path):
+    files = {path: content.decode() for path, content in read_template("junit").items()}
+    scheme = '{"tests": [{"name": "all", "run": "mvn test -Dtest=CounterTest", "points": 10}]}'
+    files |= {"assignment.yml": "title: Counter", ".github/classroom/autograding.json": scheme}
+    page = open_zip(browser, url, tmp_path, files)
+    assert "10 points" in page.check()
+    page.select("Grading")
+    assert not page.get("#field-points-0").is_enabled()
+
+
+@pytest.mark.lengthy
 def test_each_screen_is_accessible(browser, url, downloads):
     name, barriers = make_unique_name(), {}
     page = AuthorPage.start(browser, url)

@@ -85,6 +85,8 @@ export class FolderPoints {
       checked === null ? "Its group's" : `${checked ?? points["*"] ?? 1}`,
       store,
     );
+    // Points for one test would replace an imported scheme, and so change those of all other tests.
+    input.disabled = checked === null && !(key in points);
     return labelField(`points-${index}`, name, input);
   }
 
