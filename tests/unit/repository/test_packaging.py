@@ -5,6 +5,7 @@ Otherwise pip finds no candidate, and only on the older interpreter: Debian 12 h
 
 from __future__ import annotations
 
+import os
 import subprocess
 import tomllib
 from importlib.metadata import distributions, requires
@@ -107,16 +108,22 @@ def host_installation(tmp_path_factory):
           previous=$argument
         done
         echo "$*" >arguments
+        echo "${TMPDIR-}" >temporary
     """)
     python.chmod(0o755)
     script = ROOT / "roles/javacluster/files/build-wheels"
-    subprocess.run([script, python, work, work / "out", "3.11", "x86_64"], check=True)
+    environment = {"PATH": os.environ["PATH"]}
+    subprocess.run([script, python, work, work / "out", "3.11", "x86_64"], check=True, env=environment)
     return work / "used.txt", (work / "arguments").read_text().partition(".whl")[2].split()
 
 
 @pytest.mark.parametrize("platform", CONTROLLERS)
 def test_build_wheels_gives_hosts_the_linux_pins_from_any_controller(host_installation, platform):
     assert _pins(host_installation[0], "3.11", platform) == _pins(ROOT / "constraints.txt", "3.11", LINUX)
+
+
+def test_build_wheels_works_on_disk_because_tmp_may_be_in_memory(host_installation):
+    assert host_installation[0].with_name("temporary").read_text() == "/var/tmp\n"
 
 
 def _resolve(lines: list[str], environment: dict[str, str]) -> set[str]:
