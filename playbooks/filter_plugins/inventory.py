@@ -150,6 +150,16 @@ def derive_ids(groups: Groups, hosts: Hosts, record: Record) -> dict[str, int]:
     return ids | {name: number for number, name in enumerate((n for n in names if n not in ids), unused)}
 
 
+def _advise_on_same_address(hosts: Hosts, names: list[str]) -> str:
+    # A server that has installed itself has this variable for `all`, so the hosts that it adds get it too.
+    if sum(hosts[name].get("ansible_connection") == "local" for name in names) > 1:
+        return (
+            "With `ansible_connection: local`, each of them is the controller itself: set that variable "
+            "for one host only, and `ansible_user` for the others"
+        )
+    return "For a gateway and a peer on one host, list one name in both groups"
+
+
 def check_machines(groups: Groups, hosts: Hosts, record: Record) -> list[str]:
     """Return why the nodes, whose addresses are known, can't be installed on the hosts as they are."""
     names = [name for name in _list_hosts(groups) if name not in groups.get("retired", ())]
@@ -170,8 +180,7 @@ def check_machines(groups: Groups, hosts: Hosts, record: Record) -> list[str]:
         if {int(host[f"javacluster_{port}"]) for port in ("udp", "http")} & {*PORTS["peer"].values()}:
             problems.append(f"The gateway on {name} has a port of its peer: {PORTS['peer']}")
     return problems + [
-        f"{' and '.join(same)} have the same address, {address}. For a gateway and a peer on one host, list "
-        "one name in both groups"
+        f"{' and '.join(same)} have the same address, {address}. {_advise_on_same_address(hosts, same)}"
         for address, same in by_address.items()
         if len(same) > 1
     ]

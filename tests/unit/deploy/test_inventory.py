@@ -156,7 +156,11 @@ def test_groups_that_make_no_cluster_are_refused(filters, listed, problem):
 @pytest.mark.parametrize(
     ("variables", "problem"),
     [
-        ({"p": {"javacluster_address": "s"}}, "s and p have the same address"),
+        ({"p": {"javacluster_address": "s"}}, "s and p have the same address, s. For a gateway and a peer"),
+        (
+            {name: {"ansible_connection": "local", "javacluster_address": "s"} for name in "sp"},
+            "set that variable for one host only",
+        ),
         ({"s": installed("peer", 1)}, "s is installed as a peer"),
         ({"s": {"javacluster_http": 8013}}, "has a port of its peer"),
     ],
