@@ -76,12 +76,12 @@ def test_edits_are_found_at_each_address_of_a_page_but_not_on_another_page(brows
         return page.code()
 
     read_code(f"/?{body}")
-    page.paste("class Mine { }")
-    assert read_code(f"/index.html?{body}&utm_source=mail") == "class Mine { }"
+    page.paste("class Edited { }")
+    assert read_code(f"/index.html?{body}&utm_source=mail") == "class Edited { }"
     assert read_code(f"/?{body}&id=2") == "class Week { }"
-    page.script("""const key = Object.keys(localStorage).find((one) => localStorage[one].includes('Mine'));
-        localStorage[key.replace(':/?', ':/index.html?')] = localStorage[key].replace('Mine', 'Before')""")
-    assert read_code(f"/?{body}") == "class Mine { }"
+    page.script("""const key = Object.keys(localStorage).find((one) => localStorage[one].includes('Edited'));
+        localStorage[key.replace(':/?', ':/index.html?')] = localStorage[key].replace('Edited', 'Before')""")
+    assert read_code(f"/?{body}") == "class Edited { }"
     page.click("Earlier")
     assert page.code() == "class Before { }", "release 0.10.0 stored a version for each address"
     page.script("localStorage.clear()")
