@@ -253,7 +253,8 @@ def task_pattern(names: str, kind: str) -> re.Pattern[str]:
 def find_root_project(folder: Path) -> Path:
     """Return the nearest folder with Gradle's settings, or else the module's own."""
     above = filter(is_readable, [folder, *folder.parents][:PARENTS_MAX])
-    return next((each for each in above if any(each.glob("settings.gradle*"))), folder)
+    names = ("settings.gradle", "settings.gradle.kts")  # a gateway's reader can't list the folders above
+    return next((each for each in above for name in names if (each / name).is_file()), folder)
 
 
 def read_script(file: Path, root: Path) -> Script:

@@ -58,6 +58,11 @@ def test_own_files_named_files_imports_and_warnings_work(run_sealed):
     assert run_sealed(*results) == [*results.values()]
 
 
+def test_gradle_project_without_settings_is_its_own_root(run_sealed):
+    find = "__import__('importlib').import_module('cluster.projects.gradle.script').find_root_project"
+    assert run_sealed(f"{find}(Path.cwd()).name") == ["inside"]
+
+
 def test_nothing_outside_exists_or_can_be_changed(run_sealed):
     statements = (
         "open('../inside-not/a').read()",
