@@ -39,7 +39,8 @@ def query(world, statement):
 
 def test_only_these_tables_name_a_tenant():
     tables = {name for name, columns in list_current_tables().items() if "tenant" in columns}
-    assert tables == {"exercises", "courses", "files", "jobs"}, "a transfer must change the new table too"
+    known = {"exercises", "courses", "folder_drafts", "files", "jobs"}
+    assert tables == known, "a transfer must change the new table too"
 
 
 def test_all_links_work_as_before_and_only_the_new_owner_sees_the_data(world):
