@@ -14,7 +14,7 @@ class ChannelInternals:
 
     def refuse_malformed(self) -> None:
         """Respond to a request in which Twisted found an error; Twisted's own response gives no reason."""
-        raise NotImplementedError
+        raise NotImplementedError  # the channel of `gateway.server.connection` overrides this method
 
     def _respondToBadRequestAndDisconnect(self) -> None:
         self.refuse_malformed()

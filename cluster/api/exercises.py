@@ -623,7 +623,7 @@ class LineComment(msgspec.Struct, frozen=True):
 
 
 class Marks(msgspec.Struct, frozen=True):
-    """What people have given an attempt.
+    """The points and comments that markers have given an attempt.
 
     Attributes:
         points, maximums: those of each marked part. The points follow a change of the maximum.

@@ -23,7 +23,7 @@ from tests.support import postgres
 BANK = Path(__file__).parents[2] / "examples/bank"
 SOLUTION = (BANK / "solution/Account.java").read_text()
 CARELESS = SOLUTION.replace("amount <= 0", "false")
-"""It fails only a hidden test."""
+"""A submission that fails only a hidden test."""
 SETTINGS = """title: Exam
 provided_files: [Overdraft.java]
 hidden: [wholeBalanceCanBeWithdrawn, negativeAmountIsRefused]

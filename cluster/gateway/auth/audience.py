@@ -26,7 +26,7 @@ def describe_bearer(description: str) -> dict[str, str]:
 TOKENS = Audience({"bearer": describe_bearer("A token of `javacluster keys token`, or the owner's token.")})
 
 PROGRAMS = Audience(TOKENS.schemes)
-"""Whoever may run programs, also without a token. The handler calls `caller_of`."""
+"""The callers that may run programs, also without a token. The handler calls `caller_of`."""
 
 OPERATORS = Audience({})
 """The handler verifies the signature of a challenge, for which OpenAPI has no scheme."""

@@ -40,7 +40,7 @@ def disclose_grade(view: ViewT, standing: Standing, now: float) -> ViewT:
 
 @attrs.frozen
 class Disclosure:
-    """What the owner of a credential may see now.
+    """The results that the owner of a credential may see now.
 
     Attributes:
         standing: None for practice. For a single attempt, it is needed only with a seal or with marks.

@@ -35,8 +35,9 @@ def list_given_sources(assignment: Assignment) -> list[SourceFile]:
 def _is_given(source: SourceFile, assignment: Assignment) -> bool:
     if source.role is not Role.STUDENT:
         return source.role is Role.FALLBACK and assignment.shown is None
-    # With a solution, a student's class has an inferred role only if the solution leaves it unchanged.
+    # Teachers mark the gaps in starter code with these words.
     is_unfinished = "TODO" in source.text or "UnsupportedOperationException" in source.text
+    # With a solution, a student's class has an inferred role only if the solution leaves it unchanged.
     is_complete = bool(assignment.solution) or (source.reason == BY_SUBMISSIONS and not is_unfinished)
     return source.inferred and is_complete
 

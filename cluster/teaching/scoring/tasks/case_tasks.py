@@ -372,7 +372,7 @@ def _count(result: ProgramOutcome, verdicts: Container[Verdict]) -> int:
 
 # The checker for the comparisons of a `Launch`.
 #
-# It runs in a sandbox, where the time limit bounds a regular expression that backtracks.
+# The checker runs in a sandbox, where the time limit bounds a regular expression that backtracks.
 
 
 @attrs.frozen

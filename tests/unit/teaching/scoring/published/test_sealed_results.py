@@ -1,4 +1,4 @@
-"""What a student sees of sealed unit tests comes only from the job of the visible ones."""
+"""A student's results of a sealed exercise come only from the job of the visible unit tests."""
 
 import attrs
 import pytest
