@@ -48,6 +48,17 @@ def normalize_url(text: str) -> str:
     return f"{parts.scheme}://{host}{'' if port is None else f':{port}'}{prefix}"
 
 
+def split_address(url: str) -> tuple[str, int]:
+    """Return the host and the port of a base URL."""
+    parts = urlsplit(url)
+    return parts.hostname or "", parts.port or (443 if parts.scheme == "https" else 80)
+
+
+def format_authority(host: str, port: int) -> str:
+    """Return `host:port` in ASCII, as a proxy takes it."""
+    return f"[{host}]:{port}" if ":" in host else f"{host.encode('idna').decode()}:{port}"
+
+
 def hint_for(address: str) -> str:
     """Suggest a gateway's default address if this one has no port, or has TLS, which is optional."""
     parts = urlsplit(normalize_url(address))

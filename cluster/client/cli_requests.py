@@ -288,7 +288,7 @@ def _stream_lines(
     node: str, call: Call[Any], timeout_s: float | None, media_type: str = ""
 ) -> Iterator[Iterator[bytes]]:
     """Make one attempt, and yield the lines of a successful response."""
-    from cluster.client.transport import open_stream, read_lines, read_response  # urllib3 is slow to import
+    from cluster.client.transport import open_stream, read_lines, read_response  # as in `Sender`
 
     with _explain_errors(node), open_stream(normalize_url(node), call, timeout_s) as stream:
         if stream.status != HTTPStatus.OK:

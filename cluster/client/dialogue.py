@@ -4,24 +4,21 @@ from __future__ import annotations
 
 import contextlib
 import selectors
-import socket
 import ssl
 import threading
 from collections.abc import Callable, Iterator
-from http.client import HTTPException, HTTPResponse
 from pathlib import Path
 from typing import Any, Self
-from urllib.parse import urlsplit
 
 from cluster.api.interactive import Output, Restarted, Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
-from cluster.client.errors import NotInteractive, Unreachable
+from cluster.client.errors import Unreachable
 from cluster.client.owner import authorize
-from cluster.client.proxy import Proxy, find_proxy
+from cluster.client.proxy import find_proxy
 from cluster.client.retry import Attempts
-from cluster.client.trust import ssl_context
+from cluster.client.transport import connect
 from cluster.errors import ClusterError, Unavailable
 
 POLL_S = 0.1
@@ -158,57 +155,10 @@ def open_dialogue(
         url, sent = authorize(attempts.url, call)
         try:
             with contextlib.ExitStack() as cleanup:
-                dialogue = Dialogue(_connect(url, ca_file), DialogueProtocol(url, sent), url, timeout_s)
+                connected = connect(url, find_proxy(url), ca_file, CONNECT_S, is_websocket=True)
+                dialogue = Dialogue(connected, DialogueProtocol(url, sent), url, timeout_s)
                 cleanup.enter_context(dialogue)._start()
                 cleanup.pop_all()
             return dialogue
         except ClusterError as error:
             sleep(attempts.fail(error))
-
-
-def _connect(url: str, ca_file: str | Path) -> Any:
-    """Return a socket to the gateway, through the proxy of the environment if there is one."""
-    proxy = find_proxy(url)
-    context = ssl_context(ca_file) if url.startswith("https:") else None
-    first = urlsplit(proxy.url if proxy else url)
-    try:
-        with contextlib.ExitStack() as cleanup:
-            connected = cleanup.enter_context(socket.create_connection(_address(first), CONNECT_S))
-            connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            if first.scheme == "https":
-                connected = cleanup.enter_context(
-                    _start_tls(connected, first.hostname, None if proxy else context)
-                )
-            if proxy is not None:
-                target = urlsplit(url)
-                _open_tunnel(connected, proxy, *_address(target))
-                if target.scheme == "https":
-                    connected = _start_tls(connected, target.hostname, context)
-            cleanup.pop_all()
-            return connected
-    except (OSError, HTTPException) as error:
-        from cluster.client.transport import translate_error  # urllib3 is slow to import
-
-        raise translate_error(error, url, proxy) from error
-
-
-def _address(parts: Any) -> tuple[str, int]:
-    return parts.hostname, parts.port or (443 if parts.scheme == "https" else 80)
-
-
-def _start_tls(connected: Any, host: str | None, context: ssl.SSLContext | None) -> Any:
-    context = context or ssl.create_default_context()
-    if isinstance(connected, ssl.SSLSocket):
-        from urllib3.util.ssltransport import SSLTransport  # the standard library has no TLS in TLS
-
-        return SSLTransport(connected, context, host)
-    return context.wrap_socket(connected, server_hostname=host)
-
-
-def _open_tunnel(connected: Any, proxy: Proxy, host: str, port: int) -> None:
-    """Send CONNECT, which a WebSocket needs even without TLS (RFC 6455, section 4.1)."""
-    connected.sendall(proxy.tunnel_request(host, port))
-    with HTTPResponse(connected, method="CONNECT") as response:
-        response.begin()
-    if response.status != 200:
-        raise NotInteractive(f"the proxy {proxy.url} opens no tunnel to {host} ({response.status})")

@@ -8,7 +8,7 @@ import ipaddress
 from typing import NamedTuple
 from urllib.parse import unquote, urlsplit
 
-from cluster.client.address import normalize_url
+from cluster.client.address import format_authority, normalize_url
 from cluster.errors import EnvironmentFault, RemoteProtocolError
 
 
@@ -20,7 +20,7 @@ class Proxy(NamedTuple):
 
     def tunnel_request(self, host: str, port: int) -> bytes:
         """Return the CONNECT request for a server."""
-        target = f"[{host}]:{port}" if ":" in host else f"{host.encode('idna').decode()}:{port}"
+        target = format_authority(host, port)
         headers = "".join(f"{name}: {value}\r\n" for name, value in {"Host": target, **self.headers}.items())
         return f"CONNECT {target} HTTP/1.1\r\n{headers}\r\n".encode()
 

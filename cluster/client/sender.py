@@ -43,7 +43,7 @@ class Sender(NamedTuple):
         return loop.value
 
     def _send_one(self, call: Call[T]) -> T:
-        from cluster.client.transport import send  # urllib3 is slow to import
+        from cluster.client.transport import send  # `import javacluster` need not load TLS
 
         attempts = Attempts(self.gateways, self.retry, call.search, self.retryable)
         if call.path == CONNECT:

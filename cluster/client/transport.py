@@ -1,6 +1,7 @@
-"""The blocking HTTP transport of `Client` and the command line, on urllib3.
+"""The blocking connections of `Client` and the command line: proxies, TLS, and one HTTP exchange.
 
 Each request has its own connection, so that threads share nothing and closing it cancels the program.
+That leaves no work for urllib3, which takes longer to import than a cluster takes to run a program.
 """
 
 from __future__ import annotations
@@ -10,24 +11,34 @@ import socket
 import ssl
 import time
 from collections.abc import Callable, Iterator
-from http.client import BadStatusLine
+from http import HTTPStatus
+from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse, IncompleteRead
 from pathlib import Path
+from string import punctuation
 from typing import Any, TypeVar
+from urllib.parse import quote, urlsplit
 
 import msgspec
-import urllib3
-from urllib3.exceptions import HTTPError, ReadTimeoutError
 
 from cluster.api.problem_codes import RECEIPT
-from cluster.client.address import hint_for
+from cluster.client.address import format_authority, hint_for, split_address
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX, decode_response
-from cluster.client.errors import NO_RESPONSE, NotHttp, Refused, Response, ResponseLost, Unreachable
+from cluster.client.errors import (
+    NO_RESPONSE,
+    NotHttp,
+    NotInteractive,
+    Refused,
+    Response,
+    ResponseLost,
+    Unreachable,
+)
 from cluster.client.owner import authorize
 from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.retry import Attempts
 from cluster.client.trust import UNTRUSTED_ADVICE, ssl_context
 from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
+from cluster.version import __version__
 
 T = TypeVar("T")
 
@@ -70,7 +81,7 @@ def send(
     while cancellation is None or not cancellation.cancelled:
         try:
             with open_stream(attempts.url, call, timeout_s, cancellation, ca_file) as stream:
-                if receipt := stream.headers.get(RECEIPT):
+                if receipt := stream.getheader(RECEIPT):
                     call = msgspec.structs.replace(call, headers={**call.headers, RECEIPT: receipt})
                 return decode_response(read_response(stream), call.response_type, call.path)
         except ClusterError as error:
@@ -88,7 +99,7 @@ def open_stream(
     timeout_s: float | None,
     cancellation: Cancellation | None = None,
     ca_file: str | Path = "",
-) -> Iterator[urllib3.BaseHTTPResponse]:
+) -> Iterator[HTTPResponse]:
     """Make one attempt, and yield the response with its body unread.
 
     Args:
@@ -100,56 +111,77 @@ def open_stream(
     """
     url, call = authorize(url, call)
     proxy = find_proxy(url)
-    context = ssl_context(ca_file) if url.startswith("https:") else None
-    manager = (
-        urllib3.ProxyManager(proxy.url, proxy_headers=proxy.headers, ssl_context=context)
-        if proxy
-        else urllib3.PoolManager(ssl_context=context)
-    )
+    parts = urlsplit(url)
+    target = quote(parts.path + call.path, safe=punctuation)
+    headers = {"User-Agent": f"javacluster/{__version__}", **call.headers}
+    if proxy is not None and parts.scheme == "http":  # it forwards the request, without a tunnel
+        target = f"http://{format_authority(*split_address(url)).removesuffix(':80')}{target}"
+        headers |= proxy.headers
+    connection = HTTPConnection(parts.netloc)
+    connection.sock = connect(url, proxy, ca_file, min(CONNECT_S, timeout_s or CONNECT_S))
     stream = None
     try:
-        _hook_connect(manager.connection_from_url(url), timeout_s, cancellation)
-        stream = manager.urlopen(
-            call.method,
-            url + call.path,
-            body=call.body or None,
-            headers=call.headers,
-            timeout=urllib3.Timeout(connect=min(CONNECT_S, timeout_s or CONNECT_S), read=timeout_s),
-            retries=False,
-            redirect=False,
-            preload_content=False,
-        )
-        yield stream
-    except ReadTimeoutError as error:
+        connection.sock.settimeout(timeout_s)
+        if cancellation is not None:
+            cancellation.attach(connection.sock)
+        with contextlib.suppress(ConnectionError):  # a server may refuse a large body before it has all of it
+            connection.request(call.method, target, call.body or None, headers)
+        with connection.getresponse() as stream:
+            yield stream
+    except TimeoutError as error:
         raise Unreachable(url, f"{NO_RESPONSE}{hint_for(url) if stream is None else ''}") from error
-    except (HTTPError, OSError) as error:
+    except (HTTPException, OSError) as error:
         if stream is not None:
             raise ResponseLost(f"the connection to {url} broke during the response: try again") from error
-        raise translate_error(error, url, proxy) from error
+        raise _translate_error(error, url, proxy) from error
     finally:
-        if stream is not None:
-            stream.close()
-        manager.clear()
+        connection.close()
 
 
-def _hook_connect(pool: Any, timeout_s: float | None, cancellation: Cancellation | None) -> None:
-    """End the connect timeout once connected: urllib3 would also apply it to the whole upload."""
+def connect(
+    url: str, proxy: Proxy | None, ca_file: str | Path, timeout_s: float, *, is_websocket: bool = False
+) -> Any:
+    """Return a socket for the requests to a gateway.
 
-    class Connection(pool.ConnectionCls):  # type: ignore[misc]  # HTTP or HTTPS
-        def connect(self) -> None:
-            super().connect()
-            self.timeout = timeout_s
-            self.sock.settimeout(timeout_s)
-            if cancellation is not None:
-                cancellation.attach(self.sock)
+    A proxy opens a tunnel for TLS, and for a WebSocket even without TLS (RFC 6455, section 4.1).
+    """
+    host, port = split_address(url)
+    has_tls = url.startswith("https:")
+    context = ssl_context(ca_file) if has_tls else None
+    try:
+        with contextlib.ExitStack() as cleanup:
+            first = split_address(proxy.url if proxy else url)
+            connected: Any = cleanup.enter_context(socket.create_connection(first, timeout_s))
+            connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if proxy is not None and proxy.url.startswith("https:"):
+                connected = cleanup.enter_context(_start_tls(connected, first[0], None))
+            if proxy is not None and (has_tls or is_websocket):
+                connected.sendall(proxy.tunnel_request(host, port))
+                with HTTPResponse(connected, method="CONNECT") as response:
+                    response.begin()
+                if response.status != HTTPStatus.OK:
+                    reason = f"the proxy {proxy.url} opens no tunnel to {host} ({response.status})"
+                    raise NotInteractive(reason) if is_websocket else Unreachable(url, reason)
+            if has_tls:
+                connected = _start_tls(connected, host, context)
+            cleanup.pop_all()
+            return connected
+    except (OSError, HTTPException) as error:
+        raise _translate_error(error, url, proxy) from error
 
-    pool.ConnectionCls = Connection
+
+def _start_tls(connected: Any, host: str, context: ssl.SSLContext | None) -> Any:
+    context = context or ssl.create_default_context()
+    host = host.rstrip(".")  # certificates have no final dot
+    if isinstance(connected, ssl.SSLSocket):
+        from urllib3.util.ssltransport import SSLTransport  # the standard library has no TLS in TLS
+
+        return SSLTransport(connected, context, host)
+    return context.wrap_socket(connected, server_hostname=host)
 
 
-def translate_error(error: BaseException, url: str, proxy: Proxy | None) -> Refused:
-    """Return the exception for a connection that failed before the response, with its root cause."""
-    while isinstance(error, HTTPError) and (cause := error.__cause__ or error.__context__):
-        error = cause
+def _translate_error(error: Exception, url: str, proxy: Proxy | None) -> Refused:
+    """Return the exception for a connection that failed before the response."""
     if isinstance(error, BadStatusLine) and not isinstance(error, OSError):
         return NotHttp(f"{url}: {error!r}")
     if isinstance(error, ssl.SSLCertVerificationError):
@@ -162,27 +194,30 @@ def translate_error(error: BaseException, url: str, proxy: Proxy | None) -> Refu
     return Unreachable(url, reason + (hint_for(url) if needs_hint else ""))
 
 
-def read_response(stream: urllib3.BaseHTTPResponse) -> Response:
+def read_response(stream: HTTPResponse) -> Response:
     """Read a whole response."""
     body = bytearray()
-    while chunk := stream.read(_CHUNK_BYTES):
-        body += chunk
-        _check_size(body)
-    headers = {name.lower(): value for name, value in stream.headers.items()}
-    return Response(stream.status, headers, bytes(body), stream.reason or "")
+    while _read_more(stream, body):
+        pass
+    headers = {name.lower(): value for name, value in stream.getheaders()}
+    return Response(stream.status, headers, bytes(body), stream.reason)
 
 
-def read_lines(stream: urllib3.BaseHTTPResponse) -> Iterator[bytes]:
+def read_lines(stream: HTTPResponse) -> Iterator[bytes]:
     """Yield each complete line as soon as it arrives, without its line end."""
     pending = bytearray()
-    while chunk := stream.read1(_CHUNK_BYTES):
-        pending += chunk
-        _check_size(pending)
+    while chunk := _read_more(stream, pending):
         if b"\n" in chunk:
             *lines, pending = pending.split(b"\n")
             yield from map(bytes, lines)
 
 
-def _check_size(data: bytearray) -> None:
-    if len(data) > ANSWER_MAX:
+def _read_more(stream: HTTPResponse, received: bytearray) -> bytes:
+    """Append the next bytes of the body, and return them; none at its end."""
+    chunk = stream.read1(_CHUNK_BYTES)
+    if not chunk and stream.length:  # `read1` does not report a body that is shorter than announced
+        raise IncompleteRead(b"", stream.length)
+    received += chunk
+    if len(received) > ANSWER_MAX:
         raise RemoteProtocolError("not a gateway's response", f"larger than {ANSWER_MAX} bytes")
+    return chunk

@@ -5,7 +5,6 @@ from __future__ import annotations
 from functools import cached_property
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
 from twisted.internet.defer import Deferred
 from twisted.internet.endpoints import HostnameEndpoint, connectProtocol, wrapClientTLS
@@ -18,6 +17,7 @@ from twisted.web.http_headers import Headers
 from twisted.web.iweb import IAgent, IAgentEndpointFactory, IPolicyForHTTPS, IResponse
 from zope.interface import implementer
 
+from cluster.client.address import split_address
 from cluster.client.calls import CONNECT_S
 from cluster.client.proxy import Proxy, find_proxy
 from cluster.client.trust import read_authorities
@@ -76,11 +76,11 @@ class EnvironmentAgent:
         return trustRootFromCertificates(authorities) if authorities else None
 
     def _endpoint(self, proxy: Proxy) -> Any:
-        parts = urlsplit(proxy.url)
-        host = parts.hostname or ""
-        tls = parts.scheme == "https"
-        endpoint = HostnameEndpoint(self._reactor, host, parts.port or (443 if tls else 80), CONNECT_S)
-        return wrapClientTLS(optionsForClientTLS(host), endpoint) if tls else endpoint
+        host, port = split_address(proxy.url)
+        endpoint = HostnameEndpoint(self._reactor, host, port, CONNECT_S)
+        return (
+            wrapClientTLS(optionsForClientTLS(host), endpoint) if proxy.url.startswith("https:") else endpoint
+        )
 
 
 class _Tunnel(Protocol):
