@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from itertools import filterfalse
 from pathlib import Path
-from typing import TypeVar, cast
 
 import attrs
 import click
 
 from cluster.api.jars import JAR_ENDING, JARS_MAX
-from cluster.api.schemas import SOURCE_ENDING, ProgramResult, Runtimes
-from cluster.api.steps import StepLoop
-from cluster.client.calls import PATIENCE_S, Call, Calls
-from cluster.client.cli_requests import send_to
-from cluster.client.encoding import build_headers
-from cluster.client.jar_uploads import steps_with_jars
-from cluster.client.jars import LocalJar
+from cluster.api.schemas import SOURCE_ENDING, Runtimes
+from cluster.client.calls import Calls
+from cluster.client.cli_requests import send_to, token_of_environment
 from cluster.errors import JobError
 from cluster.projects.boundary import is_readable
 from cluster.projects.build import read_build_file, read_build_files
@@ -27,8 +22,6 @@ from cluster.projects.layout import BUILD_FILES, JUNIT_JAR
 from cluster.projects.model import Module, Project
 from cluster.projects.plan import plan_java
 from cluster.source.lexer import strip_comments
-
-T = TypeVar("T")
 
 
 def select_jars(files: Sequence[Path]) -> list[Path]:
@@ -97,19 +90,16 @@ def print_maven_start() -> None:
     click.echo("resolving dependencies with Maven", err=True)
 
 
-def fetch_runtimes(gateway: str, token: str | None) -> Runtimes:
+def fetch_runtimes(gateway: str) -> Runtimes:
     """Return the cluster's JDKs and libraries."""
-    return send_to(gateway, Calls(token or "").runtimes(), PATIENCE_S)
+    return send_to(gateway, Calls(token_of_environment() or "").runtimes())
 
 
-def fetch_project_java(
-    project: Project | None, gateway: str, token: str | None, *, preview: bool
-) -> dict[str, int]:
+def fetch_project_java(project: Project | None, gateway: str, *, preview: bool) -> dict[str, int]:
     """Return the fields of `java` with which a project gets its Java release."""
     if project is None or not project.layout.java_release:
         return {}
-    runtimes = fetch_runtimes(gateway, token)
-    return plan_java(project.layout.java_release, runtimes, preview=preview).fields
+    return plan_java(project.layout.java_release, fetch_runtimes(gateway), preview=preview).fields
 
 
 def unread_build_hint(files: Sequence[Path], given: Sequence[Path], compiler_text: str) -> str:
@@ -124,14 +114,3 @@ def unread_build_hint(files: Sequence[Path], given: Sequence[Path], compiler_tex
     if not builds or any(file in given for file in builds) or " does not exist" not in compiler_text:
         return ""
     return f"To use the dependencies of {builds[0]}, name that file in the command."
-
-
-def run_with_uploads(
-    attempt: Callable[[], T], gateway: str, token: str | None, jars: Mapping[str, LocalJar]
-) -> T:
-    """Call `attempt`; if the gateway lacks one of the jars, upload them and call it again."""
-    run = Call("POST", "/v1/run", ProgramResult, build_headers(token or ""), jars=jars)
-    for step in (loop := StepLoop(steps_with_jars(run))):
-        with loop.catch_error():
-            loop.result = attempt() if step is run else send_to(gateway, step, PATIENCE_S)
-    return cast(T, loop.value)  # the steps pass on the result of `attempt`

@@ -45,7 +45,7 @@ def explain_jdk_wait(gateway: str | Callable[[], str]) -> Iterator[Callable[[], 
 
 def _fetch_preparations(gateway: str | Callable[[], str]) -> tuple[str, ...]:
     try:
-        return fetch_runtimes(gateway() if callable(gateway) else gateway, None).preparations
+        return fetch_runtimes(gateway() if callable(gateway) else gateway).preparations
     except ClusterError:  # the program's own request reports a gateway's failure
         return ()
 

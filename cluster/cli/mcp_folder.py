@@ -14,10 +14,9 @@ from cluster.api.jars import JAR_ENDING
 from cluster.api.schemas import DataAsked
 from cluster.cli.class_path import build_class_path
 from cluster.cli.testing.command import EXIT_FAILED
-from cluster.client.calls import PATIENCE_S
-from cluster.client.cli_requests import perform_at
+from cluster.client.calls import upload_jars
+from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
-from cluster.client.jar_uploads import upload_jars
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.errors import JobError
 from cluster.gateway.mcp.arguments import TestProject
@@ -41,7 +40,7 @@ class LocalFolder:
     def _upload(self, paths: Sequence[Path], coordinates: Sequence[str]) -> dict[str, DataAsked]:
         local: dict[str, LocalJar] = {}
         jars = hash_jars(build_class_path(paths, coordinates, (), ()), local)
-        perform_at(self._address, upload_jars(local, build_headers(self._token)), PATIENCE_S)
+        send_to(self._address, upload_jars(local, build_headers(self._token)))
         return jars
 
     async def test_project(self, arguments: TestProject) -> ProjectAnswer:

@@ -36,7 +36,7 @@ from cluster.api.schemas import (
     RunResult,
 )
 from cluster.cli.announcements import Announcer, print_dry_run, select_named, yes_option
-from cluster.cli.class_path import fetch_project_java, run_with_uploads, unread_build_hint
+from cluster.cli.class_path import fetch_project_java, unread_build_hint
 from cluster.cli.display import check_display, describe_playground, display_option
 from cluster.cli.file_copies import replace_copies
 from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
@@ -62,7 +62,8 @@ from cluster.cli.sources import STANDARD_INPUT
 from cluster.cli.spinner import show_spinner
 from cluster.cli.trace import choose_trace, explain_missing_test, print_trace, trace_options
 from cluster.cli.unit_test_notes import describe_passed, describe_skipped
-from cluster.client.cli_requests import follow_events
+from cluster.client.calls import Call
+from cluster.client.cli_requests import build_run, follow_events, send_to
 from cluster.errors import JobError, Unavailable
 from cluster.wire.jobs import TestVerdict, Verdict
 from cluster.wire.windows import Display
@@ -281,33 +282,25 @@ def run(
     if java["assertions"] is False:
         options["assertions"] = False
 
-    def attempt(where: str, token: str | None, form: Form, request: RunRequest) -> ProgramResult:
-        if stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty():
-            result = _run_interactively(
-                where, request, list(form.texts.values()), program_input, fresh=fresh, token=token
-            )
-            if result is not None:
-                return result
-        if not as_json:
-            return _follow(where, request, fresh=fresh, token=token)
-        with show_spinner():
-            return awaited(lambda: client.run_program(where, request, fresh=fresh, token=token))
-
     def find_gateway() -> str:
         return gateway or local_cluster(directory).gateway_url
 
-    def upload_and_run(where: str, token: str | None, form: Form, request: RunRequest) -> ProgramResult:
-        return run_with_uploads(partial(attempt, where, token, form, request), where, token, form.jars)
-
     def send(form: Form) -> ProgramResult:
         where = find_gateway()
-        token = client.token_of_environment()
         planned = {}
         if not options.keys() & {"version", "release"}:
-            planned = fetch_project_java(forms.project, where, token, preview=java["preview"])
+            planned = fetch_project_java(forms.project, where, preview=java["preview"])
         request = _complete_request(form, replace(common, java=JavaAsked(**options | planned)))
         chosen = Display(display) if display else choose_display(request, form.texts.values())
-        return upload_and_run(where, token, form, replace_copies(set_display(request, chosen)))
+        request = replace_copies(set_display(request, chosen))
+        has_keyboard = stdin is None and not as_json and sys.stdin is not None and sys.stdin.isatty()
+        if has_keyboard and (result := _run_interactively(where, request, form, program_input, fresh=fresh)):
+            return result
+        call = build_run(request, form.jars, fresh=fresh, token=client.token_of_environment())
+        if not as_json:
+            return _follow(where, call)
+        with show_spinner():
+            return awaited(partial(send_to, where, call))
 
     with explain_missing_test(tracing):
         form, result = forms.run(send)
@@ -380,17 +373,18 @@ def _complete_request(form: Form, options: RunRequest) -> RunRequest:
 
 
 def _run_interactively(
-    gateway: str, request: RunRequest, sources: list[str], typed: bytearray, *, fresh: bool, token: str | None
+    gateway: str, request: RunRequest, form: Form, typed: bytearray, *, fresh: bool
 ) -> ProgramResult | None:
     """Run a program that reads from the terminal; return None if the cluster does not support that."""
     from cluster.cli.terminal_dialogue import reads_keyboard, run_in_terminal  # only terminals need wsproto
 
+    sources = list(form.texts.values())
     if request.trace:
         if reads_keyboard(sources):
             click.echo("warning: a traced program gets no typed input: use --stdin, or a pipe", err=True)
         return None
     try:
-        return run_in_terminal(gateway, request, sources, typed, fresh=fresh, token=token)
+        return run_in_terminal(gateway, request, sources, form.jars, typed, fresh=fresh)
     except KeyboardInterrupt:
         raise click.exceptions.Exit(EXIT_SIGNALLED + signal.SIGINT) from None
     except client.NotInteractive as error:
@@ -399,10 +393,10 @@ def _run_interactively(
         return None
 
 
-def _follow(gateway: str, request: RunRequest, *, fresh: bool, token: str | None) -> ProgramResult:
+def _follow(gateway: str, call: Call[ProgramResult]) -> ProgramResult:
     """Print the program's output as it arrives; return its result."""
     terminal = Terminal()
-    received = interruptible(follow_events(gateway, request, fresh=fresh, token=token))
+    received = interruptible(follow_events(gateway, call))
     try:
         with show_spinner() as stop_spinner, explain_jdk_wait(gateway) as end_wait:
             for event in received:

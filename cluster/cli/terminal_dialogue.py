@@ -16,9 +16,10 @@ from cluster.api.requests import encode_request
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.spinner import show_spinner
-from cluster.client.calls import PATIENCE_S, Calls
-from cluster.client.cli_requests import send_to
+from cluster.client.calls import Calls
+from cluster.client.cli_requests import send_to, token_of_environment
 from cluster.client.dialogue import Dialogue
+from cluster.client.jars import LocalJars
 from cluster.errors import JobError
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
@@ -36,19 +37,19 @@ def run_in_terminal(
     gateway: str,
     request: RunRequest,
     sources: Sequence[str],
+    jars: LocalJars,
     typed: bytearray,
     *,
     fresh: bool,
-    token: str | None,
 ) -> ProgramResult:
     """Run a program with the terminal as its standard input and output; append its input to `typed`.
 
     Raises:
         NotInteractive: the cluster can't; nothing was printed or read.
     """
-    call = Calls(token or "").connect_encoded(encode_request(request), fresh=fresh)
+    call = Calls(token_of_environment() or "").connect_encoded(encode_request(request), jars, fresh=fresh)
     with explain_jdk_wait(gateway):  # the dialogue opens after the compilation
-        dialogue: Dialogue = send_to(gateway, call, PATIENCE_S)
+        dialogue: Dialogue = send_to(gateway, call)
     polls = any(_POLLS.search(strip_code(text)) for text in sources if reads_keyboard([text]))
     keyboard = _Keyboard(dialogue, typed, eager=polls)
     # Tests print nothing until they end. Other programs get no spinner, as it erases text typed ahead.

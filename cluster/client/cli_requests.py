@@ -1,4 +1,4 @@
-"""The requests of the command line to one node.
+"""The command line's policy for a `Sender`, and the requests to one node that use it.
 
 They have no `Idempotency-Key`, so that closing the connection cancels a program. Only a lost response is
 retried: the user learns at once that a node is down or busy.
@@ -26,8 +26,9 @@ from cluster.api.schemas import (
     RunRequest,
     TestsEvent,
 )
+from cluster.api.steps import StepLoop
 from cluster.client.address import hint_for, normalize_url
-from cluster.client.calls import PATIENCE_S, Call
+from cluster.client.calls import PATIENCE_S, Call, Steps, steps_with_jars
 from cluster.client.encoding import (
     ClusterView,
     build_authorization,
@@ -45,7 +46,7 @@ from cluster.client.errors import (
     problem_error,
     raise_for_status,
 )
-from cluster.client.jar_uploads import steps_with_jars
+from cluster.client.jars import LocalJars
 from cluster.client.retry import Attempts, Gateways, Retry
 from cluster.client.sender import Sender
 from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
@@ -64,7 +65,8 @@ T = TypeVar("T")
 Event = CompiledEvent | OutputEvent | TestsEvent | RestartedEvent | ProgramResult
 
 _EVENT_STREAM = "text/event-stream"
-_PLAIN_EVENTS: Mapping[str, type[Event]] = {
+_EVENTS: Mapping[str, type[Event]] = {
+    "output": OutputEvent,
     "compiled": CompiledEvent,
     "tests": TestsEvent,
     "restarted": RestartedEvent,
@@ -158,9 +160,16 @@ def run_program(
         JobError: the gateway refuses the request itself.
         RemoteProtocolError: the server is not a gateway.
     """
-    headers = build_headers(token or "", fresh=fresh)
-    call = Call("POST", "/v1/run", ProgramResult, headers, _encode(request))
-    return send_to(gateway, call, patience_s)
+    return send_to(gateway, build_run(request, {}, fresh=fresh, token=token), patience_s)
+
+
+@require_unicode()
+def build_run(
+    request: RunRequest | Mapping[str, Any], jars: LocalJars, *, fresh: bool, token: str | None
+) -> Call[ProgramResult]:
+    """Build the request to run a program, without an `Idempotency-Key`."""
+    body = encode_request(request) if isinstance(request, RunRequest) else msgspec.json.encode(request)
+    return Call("POST", "/v1/run", ProgramResult, build_headers(token or "", fresh=fresh), body, jars=jars)
 
 
 def follow_program(
@@ -176,36 +185,34 @@ def follow_program(
     Arguments and errors are those of `run_program`. Closing the iterator early cancels the program. A retry
     yields a `RestartedEvent`.
     """
-    events = follow_events(gateway, request, fresh=fresh, patience_s=patience_s, token=token)
-    with contextlib.closing(events):
-        for event in events:
-            if not isinstance(event, CompiledEvent | TestsEvent):
-                yield event
+    call = build_run(request, {}, fresh=fresh, token=token)
+    with contextlib.closing(follow_events(gateway, call, patience_s)) as events:
+        yield from (event for event in events if not isinstance(event, CompiledEvent | TestsEvent))
 
 
 def follow_events(
-    gateway: str,
-    request: RunRequest | Mapping[str, Any],
-    *,
-    fresh: bool = False,
-    patience_s: float = PATIENCE_S,
-    token: str | None = None,
+    gateway: str, call: Call[ProgramResult], patience_s: float = PATIENCE_S
 ) -> Generator[Event, None, None]:
-    """Do what `follow_program` does, and also yield the compiler's result and the live results of tests."""
-    headers = build_headers(token or "", fresh=fresh) | {"Accept": _EVENT_STREAM}
-    call = Call("POST", "/v1/run", Response, headers, _encode(request))
+    """Send a call of `build_run` with its jars; yield all events, as `follow_program` does for output."""
+    call = msgspec.structs.replace(call, headers={**call.headers, "Accept": _EVENT_STREAM})
+    for step in (loop := StepLoop(steps_with_jars(call))):
+        with loop.catch_error():
+            if step is call:
+                yield from _follow(gateway, call, patience_s)
+            else:
+                loop.result = send_to(gateway, step, patience_s)
+
+
+def _follow(gateway: str, call: Call[Any], patience_s: float) -> Iterator[Event]:
     attempts = Attempts(Gateways(gateway), RETRY, retryable=ResponseLost)
     job = ""
     while True:
         try:
             with _stream_lines(gateway, call, patience_s, _EVENT_STREAM) as lines:
                 for name, data in _parse_events(lines):
-                    if name == "output":
-                        event = decode_json(data, OutputEvent)
-                        job = event.job
-                        yield event
-                    elif name in _PLAIN_EVENTS:
-                        yield decode_json(data, _PLAIN_EVENTS[name])
+                    if name in _EVENTS:
+                        yield (event := decode_json(data, _EVENTS[name]))
+                        job = event.job if isinstance(event, OutputEvent) else job
                     elif name == "verdict":
                         yield _extract_result(decode_json(data, JobDocument))
                         return
@@ -268,19 +275,16 @@ def log_lines(
         yield from (line.decode(errors="replace") for line in received)
 
 
-def send_to(node: str, call: Call[T], timeout_s: float, cancellation: Cancellation | None = None) -> T:
-    """Send a request to one node, and decode the response."""
-    return perform_at(node, steps_with_jars(call), timeout_s, cancellation)
-
-
-def perform_at(
-    node: str, steps: Generator[Call[Any], Any, T], timeout_s: float, cancellation: Cancellation | None = None
+def send_to(
+    node: str,
+    call: Call[T] | Steps[T],
+    timeout_s: float = PATIENCE_S,
+    cancellation: Cancellation | None = None,
 ) -> T:
-    """Send the requests of some steps to one node, with the command line's retries and messages."""
+    """Send the requests of an operation to one node, with the command line's retries and messages."""
+    sender = Sender(Gateways(node), RETRY, timeout_s, retryable=ResponseLost, cancellation=cancellation)
     with _explain_errors(node):
-        return Sender(
-            Gateways(node), RETRY, timeout_s, retryable=ResponseLost, cancellation=cancellation
-        ).perform(steps)
+        return sender.send(call)
 
 
 @contextlib.contextmanager
@@ -310,11 +314,6 @@ def _explain_errors(node: str) -> Iterator[None]:
         hinted = (hint := hint_for(node)) and hint in error.reason
         advice = "" if hinted else ": `javacluster status` on that host shows its nodes"
         raise Unavailable(f"no node answers at {node} ({error.reason}){advice}") from error
-
-
-@require_unicode()
-def _encode(request: RunRequest | Mapping[str, Any]) -> bytes:
-    return encode_request(request) if isinstance(request, RunRequest) else msgspec.json.encode(request)
 
 
 def _extract_result(job: JobDocument) -> ProgramResult:

@@ -6,7 +6,7 @@ import contextlib
 import selectors
 import ssl
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Self
 
@@ -14,12 +14,11 @@ from cluster.api.interactive import Output, Restarted, Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
-from cluster.client.errors import Unreachable
+from cluster.client.errors import NO_RESPONSE, Unreachable
 from cluster.client.owner import authorize
 from cluster.client.proxy import find_proxy
-from cluster.client.retry import Attempts
 from cluster.client.transport import connect
-from cluster.errors import ClusterError, Unavailable
+from cluster.errors import Unavailable
 
 POLL_S = 0.1
 """Longest wait in one system call: Windows delivers Ctrl-C only between them."""
@@ -126,7 +125,7 @@ class Dialogue:
             with contextlib.suppress(OSError, ValueError), selectors.DefaultSelector() as selector:
                 selector.register(self._socket, selectors.EVENT_READ)  # fails if another thread closed it
                 selector.select(POLL_S)
-        self._protocol.fail(Unreachable(self._url, "no response in time"))
+        self._protocol.fail(Unreachable(self._url, NO_RESPONSE))
 
     def _try_receive(self) -> bool:
         try:
@@ -143,22 +142,12 @@ class Dialogue:
         return True
 
 
-def open_dialogue(
-    call: Call[Any],
-    attempts: Attempts,
-    timeout_s: float,
-    sleep: Callable[[float], None],
-    ca_file: str | Path = "",
-) -> Dialogue:
-    """Connect and wait until the program is compiled; until then, failures are retried."""
-    while True:
-        url, sent = authorize(attempts.url, call)
-        try:
-            with contextlib.ExitStack() as cleanup:
-                connected = connect(url, find_proxy(url), ca_file, CONNECT_S, is_websocket=True)
-                dialogue = Dialogue(connected, DialogueProtocol(url, sent), url, timeout_s)
-                cleanup.enter_context(dialogue)._start()
-                cleanup.pop_all()
-            return dialogue
-        except ClusterError as error:
-            sleep(attempts.fail(error))
+def open_dialogue(url: str, call: Call[Any], timeout_s: float, ca_file: str | Path) -> Dialogue:
+    """Connect, and wait until the program is compiled."""
+    url, call = authorize(url, call)
+    connected = connect(url, find_proxy(url), ca_file, CONNECT_S, is_websocket=True)
+    with contextlib.ExitStack() as cleanup:
+        dialogue = cleanup.enter_context(Dialogue(connected, DialogueProtocol(url, call), url, timeout_s))
+        dialogue._start()
+        cleanup.pop_all()
+    return dialogue

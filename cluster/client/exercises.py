@@ -141,7 +141,7 @@ class Exercises(TeacherCalls):
         first, *others = (content[at : at + _PART_BYTES] for at in range(0, len(content), _PART_BYTES))
         hashes: list[str] = []
         try:
-            hashes.extend(self._send(calls.upload(part)).sha256 for part in others)
+            hashes.extend(self._send(calls.upload_part(part)).sha256 for part in others)
             asked = Publication(
                 name, first, rules, (*hashes,), course or UNSET, dry_run or UNSET, course_id or UNSET
             )
@@ -324,11 +324,10 @@ class StudentClient:
         sleep: Callable[[float], None] = time.sleep,
         timeout_s: float = PATIENCE_S,
     ) -> None:
-        self._timeout_s = timeout_s
         self._link = parse_link(link)
         if not self._link.credential:
             raise ConfigError("the link lacks its part after `#`: copy all of it, and put it in quotes")
-        self._sender = Sender(Gateways(gateways or self._link.gateway), retry, ca_file=ca_file, sleep=sleep)
+        self._sender = Sender(Gateways(gateways or self._link.gateway), retry, timeout_s, ca_file, sleep)
 
     def view(self) -> StudentView:
         """Return the exercise, with the student's attempts."""

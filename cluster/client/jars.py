@@ -37,6 +37,10 @@ class LocalJar(msgspec.Struct, frozen=True):
             raise JobError(f"jars: {self.name}: {error.strerror}") from error
 
 
+LocalJars = Mapping[str, LocalJar]
+"""The jars that a request names, by hash."""
+
+
 def hash_jars(jars: Jars, local: dict[str, LocalJar]) -> dict[str, Any]:
     """Return the `jars` field of a request, and add the jars that it names to `local`, by hash.
 

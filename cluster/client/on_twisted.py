@@ -5,11 +5,10 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Coroutine, Sequence
-from functools import partial
+from functools import partial, wraps
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, TypeVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar, cast
 
 from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
@@ -29,25 +28,19 @@ from twisted.web.client import (
 from twisted.web.http_headers import Headers
 
 from cluster.api.interactive import CONNECT
-from cluster.api.schemas import (
-    BatchAnswer,
-    DeletedFiles,
-    JobDocument,
-    JobList,
-    JobRow,
-    ProgramResult,
-    Runtimes,
-    Uploaded,
-    UploadUsage,
-)
 from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
-from cluster.api.uploads import split_upload
-from cluster.client.calls import PATIENCE_S, POLL_S, Call, Calls, JobFilter, list_hashes, result_of
-from cluster.client.encoding import ANSWER_MAX, BatchedProgram, ClusterView, ProgramParts, decode_response
-from cluster.client.errors import Response, Unreachable
-from cluster.client.jar_uploads import steps_with_jars
+from cluster.client.calls import (
+    PATIENCE_S,
+    Call,
+    Calls,
+    Steps,
+    steps_with_jars,
+)
+from cluster.client.encoding import ANSWER_MAX, decode_response
+from cluster.client.errors import NO_RESPONSE, Response, Unreachable
 from cluster.client.owner import authorize
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
+from cluster.client.sender import Sender
 from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
@@ -59,6 +52,7 @@ if TYPE_CHECKING:
     from cluster.teaching.scoring.points.grades import Grade
     from cluster.teaching.scoring.tasks.result_cache import Kept
 
+P = ParamSpec("P")
 T = TypeVar("T")
 
 _CONNECTION_ERRORS = (
@@ -74,6 +68,18 @@ _CONNECTION_ERRORS = (
 
 IsCancelled = Callable[[], bool]
 """Returns whether the call was cancelled."""
+
+
+def _deferred(
+    operation: Callable[Concatenate[Calls, P], Call[T] | Steps[T]],
+) -> Callable[Concatenate[TwistedClient, P], Deferred[T]]:
+    """Return the method that starts an operation of `Calls`."""
+
+    @wraps(operation)
+    def start(self: TwistedClient, /, *arguments: P.args, **keywords: P.kwargs) -> Deferred[T]:
+        return _start_cancellable(partial(self._send, operation(self._calls, *arguments, **keywords)))
+
+    return start
 
 
 class TwistedClient:
@@ -123,83 +129,21 @@ class TwistedClient:
         self._finds_token = http is None
         self._authorizations: dict[str, str | None] = {}
 
-    def run(
-        self,
-        source: str = "",
-        *,
-        fresh: bool = False,
-        key: str = "",
-        **parts: Unpack[ProgramParts],
-    ) -> Deferred[ProgramResult]:
-        """Run a program; fires with its result, or fails as `session.Client.run` raises."""
-        return self._start(self._calls.run(source, parts, key, fresh=fresh))
-
-    def connect(
-        self, source: str = "", *, fresh: bool = False, **parts: Unpack[ProgramParts]
-    ) -> Deferred[TwistedDialogue]:
-        """Start a program that gets its input while it runs; see `session.Client.connect`."""
-        return self._start(self._calls.connect(source, parts, fresh=fresh))
-
-    def submit(
-        self,
-        source: str = "",
-        *,
-        key: str = "",
-        **parts: Unpack[ProgramParts],
-    ) -> Deferred[JobDocument]:
-        """Submit a program without waiting for it; ask for its result later with its `job`."""
-        return self._start(self._calls.submit(source, parts, key))
-
-    def submit_all(self, programs: Sequence[BatchedProgram]) -> Deferred[tuple[BatchAnswer, ...]]:
-        """Submit up to 1000 programs at once; see `session.Client.submit_all`."""
-        return self._start(self._calls.submit_all(programs))
-
-    def jobs(self, after: str = "", **filters: Unpack[JobFilter]) -> Deferred[JobList]:
-        """List all jobs of this client's tenant, newest first, from all pages; `next` is None."""
-        return _start_cancellable(lambda is_cancelled: self._list_jobs(filters, after, is_cancelled))
-
-    def delete_all(self, label: str) -> Deferred[int]:
-        """Delete all jobs that have this label, pending ones too; fires with how many there were."""
-        return self._start(self._calls.delete_all(label)).addCallback(lambda response: response.deleted)
-
-    def job(self, job: str, wait_s: int = 0) -> Deferred[JobDocument]:
-        """Get a job's state: now, or once it has ended or `wait_s` seconds (60 at most) have passed."""
-        return self._start(self._calls.job(job, wait_s))
-
-    def result(self, job: str) -> Deferred[ProgramResult]:
-        """Wait for a job's result, however long it takes; fails with Unavailable if the job failed."""
-        return _start_cancellable(lambda is_cancelled: self._result(job, is_cancelled))
-
-    def cancel(self, job: str) -> Deferred[JobDocument]:
-        """Cancel a job if it is pending, and delete it from the gateway."""
-        return self._start(self._calls.cancel(job))
-
-    def upload(self, data: bytes) -> Deferred[Uploaded]:
-        """Upload data for `stdin` or `expected`; see `Client.upload`."""
-        uploaded, parts = split_upload(data)
-        calls = [self._calls.upload(part) for part in parts.values()]
-        return _start_cancellable(partial(self._send_all, calls)).addCallback(lambda _none: uploaded)
-
-    def uploads(self) -> Deferred[UploadUsage]:
-        """The number and size of this client's uploads, and its quota."""
-        return self._start(self._calls.uploads())
-
-    def delete_upload(self, upload: str | Uploaded) -> Deferred[None]:
-        """Delete an upload; see `Client.delete_upload`."""
-        calls = [self._calls.delete_upload(sha256) for sha256 in list_hashes(upload)]
-        return _start_cancellable(partial(self._send_all, calls))
-
-    def delete_uploads(self) -> Deferred[DeletedFiles]:
-        """Delete all uploads of this client that no unfinished job needs."""
-        return self._start(self._calls.delete_uploads())
-
-    def runtimes(self) -> Deferred[Runtimes]:
-        """The JDKs of the cluster, and its limits."""
-        return self._start(self._calls.runtimes())
-
-    def cluster(self) -> Deferred[ClusterView]:
-        """The cluster's nodes and leader, as the gateway sees them."""
-        return self._start(self._calls.cluster())
+    run = _deferred(Calls.run)
+    connect = _deferred(Calls.connect)
+    submit = _deferred(Calls.submit)
+    submit_all = _deferred(Calls.submit_all)
+    jobs = _deferred(Calls.jobs)
+    delete_all = _deferred(Calls.delete_all)
+    job = _deferred(Calls.job)
+    result = _deferred(Calls.result)
+    cancel = _deferred(Calls.cancel)
+    upload = _deferred(Calls.upload)
+    uploads = _deferred(Calls.uploads)
+    delete_upload = _deferred(Calls.delete_upload)
+    delete_uploads = _deferred(Calls.delete_uploads)
+    runtimes = _deferred(Calls.runtimes)
+    cluster = _deferred(Calls.cluster)
 
     def grade(
         self,
@@ -222,9 +166,6 @@ class TwistedClient:
         """Close the idle connections."""
         closed: Deferred[None] = self._pool.closeCachedConnections()
         return closed
-
-    def _start(self, call: Call[T]) -> Deferred[T]:
-        return _start_cancellable(lambda is_cancelled: self._send(call, is_cancelled))
 
     async def _grade(
         self,
@@ -252,36 +193,15 @@ class TwistedClient:
         if isinstance(step, Send):
             retry = None if step.is_first else LONG_RETRY
             return await self._send(self._calls.for_step(step), is_cancelled, retry)
-        call = partial(step.call, self._open_blocking_dialogue) if isinstance(step, Interact) else step.call
+        call: Callable[..., Any] = step.call
+        if isinstance(step, Interact):  # its thread of the pool gets a blocking dialogue
+            sender = Sender(self._gateways, LONG_RETRY, self._patience_s, self._ca_file)
+            call = partial(call, lambda body: sender.send(self._calls.connect_encoded(body, fresh=True)))
         return await deferToThreadPool(self._reactor, self._reactor.getThreadPool(), call)
 
-    def _open_blocking_dialogue(self, request: bytes) -> Any:
-        """Start an interactive program for a thread of the pool."""
-        from cluster.client.dialogue import open_dialogue  # other calls don't need it
-
-        call = self._calls.connect_encoded(request, fresh=True)
-        attempts = Attempts(self._gateways, LONG_RETRY, call.search)
-        return open_dialogue(call, attempts, self._patience_s, time.sleep, self._ca_file)
-
-    async def _send_all(self, calls: Sequence[Call[Any]], is_cancelled: IsCancelled) -> None:
-        for call in calls:
-            await self._send(call, is_cancelled)
-
-    async def _result(self, job: str, is_cancelled: IsCancelled) -> ProgramResult:
-        call = self._calls.job(job, POLL_S)
-        while (result := result_of(await self._send(call, is_cancelled))) is None:
-            pass
-        return result
-
-    async def _list_jobs(self, filters: JobFilter, after: str | None, is_cancelled: IsCancelled) -> JobList:
-        rows: list[JobRow] = []
-        while after is not None:
-            page = await self._send(self._calls.jobs(filters, after), is_cancelled)
-            rows += page.jobs
-            after = page.next
-        return JobList(tuple(rows), None)
-
-    async def _send(self, call: Call[T], is_cancelled: IsCancelled, retry: Retry | None = None) -> T:
+    async def _send(
+        self, call: Call[T] | Steps[T], is_cancelled: IsCancelled, retry: Retry | None = None
+    ) -> T:
         for step in (loop := StepLoop(steps_with_jars(call))):
             with loop.catch_error():
                 loop.result = await self._send_one(step, is_cancelled, retry)
@@ -314,7 +234,7 @@ class TwistedClient:
         try:
             response = await exchange.addTimeout(self._patience_s, self._reactor)
         except DeferredTimeout as error:
-            raise Unreachable(url, "no response in time") from error
+            raise Unreachable(url, NO_RESPONSE) from error
         return decode_response(response, call.response_type, call.path)
 
     async def _open_dialogue(self, url: str, call: Call[Any]) -> TwistedDialogue:

@@ -22,8 +22,7 @@ from cluster.api.schemas import (
     UploadUsage,
 )
 from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
-from cluster.api.uploads import split_upload
-from cluster.client.calls import PATIENCE_S, POLL_S, Calls, JobFilter, list_hashes, result_of
+from cluster.client.calls import PATIENCE_S, Calls, JobFilter
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
 from cluster.client.retry import LONG_RETRY, Gateways, Retry
 from cluster.client.sender import Sender
@@ -114,14 +113,14 @@ class Client:
             client.run(source, return_files=True).runs[0].files  # each has name and data
             expand_steps(client.run(source, trace=True).trace)  # yields a TraceState for each step
         """
-        return self._send(self._calls.run(source, parts, key, fresh=fresh))
+        return self._send(self._calls.run(source, fresh=fresh, key=key, **parts))
 
     def connect(self, source: str = "", *, fresh: bool = False, **parts: Unpack[ProgramParts]) -> Dialogue:
         """Start a program that gets its input while it runs; return once it is compiled.
 
         The arguments and errors are those of `run`. `NotInteractive` means that only `run` is supported.
         """
-        dialogue: Dialogue = self._send(self._calls.connect(source, parts, fresh=fresh))
+        dialogue: Dialogue = self._send(self._calls.connect(source, fresh=fresh, **parts))
         return dialogue
 
     def submit(
@@ -135,7 +134,7 @@ class Client:
 
         The arguments and errors are those of `run`.
         """
-        return self._send(self._calls.submit(source, parts, key))
+        return self._send(self._calls.submit(source, key=key, **parts))
 
     def submit_all(self, programs: Sequence[BatchedProgram]) -> Sequence[BatchAnswer]:
         """Submit up to 1000 programs at once, each as a dictionary such as `{"source": s, "label": "ann"}`.
@@ -153,13 +152,13 @@ class Client:
         """
         after: str | None = ""
         while after is not None:
-            page = self._send(self._calls.jobs(filters, after))
+            page = self._send(self._calls.page(filters, after))
             yield from page.jobs
             after = page.next
 
     def delete_all(self, label: str) -> int:
         """Delete all jobs that have this label, pending ones too; return how many there were."""
-        return self._send(self._calls.delete_all(label)).deleted
+        return self._send(self._calls.delete_all(label))
 
     def job(self, job: str, wait_s: int = 0) -> JobDocument:
         """Get a job's state: now, or once it has ended or `wait_s` seconds (60 at most) have passed."""
@@ -171,9 +170,7 @@ class Client:
         Raises:
             Unavailable: the job failed, by no fault of the program.
         """
-        while (result := result_of(self.job(job, POLL_S))) is None:
-            pass
-        return result
+        return self._send(self._calls.result(job))
 
     def cancel(self, job: str) -> JobDocument:
         """Cancel a job if it is pending, and delete it from the gateway."""
@@ -185,10 +182,7 @@ class Client:
         Raises:
             Rejected: the quota is full (status 413).
         """
-        uploaded, parts = split_upload(data)
-        for part in parts.values():
-            self._send(self._calls.upload(part))
-        return uploaded
+        return self._send(self._calls.upload(data))
 
     def uploads(self) -> UploadUsage:
         """Return the number and size of this client's uploads, and its quota."""
@@ -200,8 +194,7 @@ class Client:
         Raises:
             Rejected: there is none (status 404), or an unfinished job needs it (409).
         """
-        for sha256 in list_hashes(upload):
-            self._send(self._calls.delete_upload(sha256))
+        self._send(self._calls.delete_upload(upload))
 
     def delete_uploads(self) -> DeletedFiles:
         """Delete all uploads of this client that no unfinished job needs."""

@@ -8,7 +8,7 @@ from http import HTTPStatus
 from typing import Any, TypeVar
 
 from cluster.api.exercises import ID_DIGITS
-from cluster.client.calls import Call, Calls
+from cluster.client.calls import Call, Calls, Steps
 from cluster.client.encoding import build_headers, decode_response, encode_json
 from cluster.client.errors import Response, raise_for_status
 from cluster.errors import ConfigError, ProblemCode, Rejected
@@ -28,7 +28,7 @@ def check_id(text: str, kind: str) -> str:
 class TeacherCalls:
     """Sends requests with a tenant's token."""
 
-    def __init__(self, send: Callable[[Call[Any]], Any], calls: Calls) -> None:
+    def __init__(self, send: Callable[[Call[Any] | Steps[Any]], Any], calls: Calls) -> None:
         self._send = send
         self._calls = calls
 

@@ -9,21 +9,17 @@ from __future__ import annotations
 import contextlib
 import socket
 import ssl
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from http import HTTPStatus
 from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse, IncompleteRead
 from pathlib import Path
 from string import punctuation
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import quote, urlsplit
 
-import msgspec
-
-from cluster.api.problem_codes import RECEIPT
 from cluster.client.address import format_authority, hint_for, split_address
 from cluster.client.calls import CONNECT_S, Call
-from cluster.client.encoding import ANSWER_MAX, decode_response
+from cluster.client.encoding import ANSWER_MAX
 from cluster.client.errors import (
     NO_RESPONSE,
     NotHttp,
@@ -35,12 +31,9 @@ from cluster.client.errors import (
 )
 from cluster.client.owner import authorize
 from cluster.client.proxy import Proxy, find_proxy
-from cluster.client.retry import Attempts
 from cluster.client.trust import UNTRUSTED_ADVICE, ssl_context
-from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
+from cluster.errors import RemoteProtocolError
 from cluster.version import __version__
-
-T = TypeVar("T")
 
 _CHUNK_BYTES = 64 * 1024
 
@@ -69,29 +62,6 @@ class Cancellation:
                 self._socket.shutdown(socket.SHUT_RDWR)
 
 
-def send(
-    call: Call[T],
-    attempts: Attempts,
-    timeout_s: float,
-    sleep: Callable[[float], None] = time.sleep,
-    cancellation: Cancellation | None = None,
-    ca_file: str | Path = "",
-) -> T:
-    """Send a request, retry it as `attempts` allows, and decode the response."""
-    while cancellation is None or not cancellation.cancelled:
-        try:
-            with open_stream(attempts.url, call, timeout_s, cancellation, ca_file) as stream:
-                if receipt := stream.getheader(RECEIPT):
-                    call = msgspec.structs.replace(call, headers={**call.headers, RECEIPT: receipt})
-                return decode_response(read_response(stream), call.response_type, call.path)
-        except ClusterError as error:
-            if (keyless := call.without_store(error)) is not None:
-                call = keyless
-            elif delay_s := attempts.fail(error):
-                sleep(delay_s)
-    raise Unavailable("the request was cancelled")
-
-
 @contextlib.contextmanager
 def open_stream(
     url: str,
@@ -112,7 +82,7 @@ def open_stream(
     url, call = authorize(url, call)
     proxy = find_proxy(url)
     parts = urlsplit(url)
-    target = quote(parts.path + call.path, safe=punctuation)
+    target = quote(parts.path + call.path, safe=punctuation, errors="surrogatepass")
     headers = {"User-Agent": f"javacluster/{__version__}", **call.headers}
     if proxy is not None and parts.scheme == "http":  # it forwards the request, without a tunnel
         target = f"http://{format_authority(*split_address(url)).removesuffix(':80')}{target}"

@@ -44,13 +44,13 @@ def set_peer(gateway, resource):
 def connect_commands(gateway, monkeypatch):
     """Send the requests of all commands to the fake gateway."""
 
-    def send(call, *_arguments, **_options):
+    def send(_sender, call):
         sent, body = gateway.fetch(call.method, call.path, headers=dict(call.headers))
         raw = sent.headers.getAllRawHeaders()
         headers = {name.decode().lower(): values[-1].decode() for name, values in raw}
         return decode_response(Response(sent.code, headers, body), call.response_type, call.path)
 
-    monkeypatch.setattr("cluster.client.transport.send", send)
+    monkeypatch.setattr("cluster.client.sender.Sender._send_one", send)
 
 
 def write_key(directory, passphrase=b"", key=AUTHORITY_KEY):

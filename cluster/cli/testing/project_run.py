@@ -11,7 +11,6 @@ from typing import Any
 import attrs
 from msgspec.structs import replace
 
-from cluster import client
 from cluster.api.compile_only import ADDED_BYTES
 from cluster.api.requests import list_given
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
@@ -106,7 +105,6 @@ class ProjectRun:
         """Read the project; raise JobError or ConfigError if that fails."""
         self._options = options
         self._find_gateway = find_gateway
-        self._token = client.token_of_environment()
         self._console = console
         self._project = read_project(find_folder(options.path))
         self._place = self._project.path_of(options.path) or "."
@@ -317,11 +315,11 @@ class ProjectRun:
         )
         jars = build_class_path(options.jars, options.coordinates, (), files.class_path)
         options.announcer.announce(jars)
-        return Suite(self._find_gateway(), self._token, files, request, jars)
+        return Suite(self._find_gateway(), files, request, jars)
 
     @cached_property
     def _runtimes(self) -> Runtimes:
-        return awaited(lambda: fetch_runtimes(self._find_gateway(), self._token))
+        return awaited(lambda: fetch_runtimes(self._find_gateway()))
 
 
 def _list_files(cases: Sequence[Pair]) -> list[str]:

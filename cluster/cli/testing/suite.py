@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
-from contextlib import ExitStack, closing
-from itertools import chain
 from pathlib import Path
 
 import attrs
@@ -15,10 +13,9 @@ from msgspec import UNSET
 from cluster.api.compile_only import compile_only
 from cluster.api.requests import encode_files, merge
 from cluster.api.schemas import ProgramResult, RunRequest, UnitTestResult, UnitTestsAsked
-from cluster.cli.class_path import run_with_uploads
 from cluster.cli.interrupt import interruptible
 from cluster.cli.project_tests import ModuleFiles
-from cluster.client.cli_requests import Event, follow_events
+from cluster.client.cli_requests import Event, build_run, follow_events, token_of_environment
 from cluster.client.errors import Unfinished
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.wire.jobs import TestVerdict
@@ -34,7 +31,6 @@ class Suite:
     """
 
     gateway: str
-    token: str | None
     files: ModuleFiles
     options: RunRequest
     jars: Sequence[Path]
@@ -77,14 +73,8 @@ class Suite:
         request = msgspec.structs.replace(
             merge(self.options, program), jars=hash_jars(self.jars, local) or UNSET
         )
-
-        def attempt() -> Iterator[Event]:
-            events = interruptible(follow_events(self.gateway, request, fresh=True, token=self.token))
-            stack.enter_context(closing(events))  # type: ignore[type-var]  # a generator
-            return chain([next(events)], events)  # a refusal comes in place of the first event
-
-        with ExitStack() as stack:
-            yield from run_with_uploads(attempt, self.gateway, self.token, local)
+        call = build_run(request, local, fresh=True, token=token_of_environment())
+        yield from interruptible(follow_events(self.gateway, call))
 
 
 def _find_enclosing(test_class: str, classes: Collection[str]) -> str:

@@ -18,7 +18,7 @@ def wait(monkeypatch, capsys):
         left = list(responses)
         are_used = Event()
 
-        def fetch_runtimes(_gateway, _token):
+        def fetch_runtimes(_gateway):
             if not left:
                 are_used.set()
             response = left.pop(0) if left else ()
@@ -56,5 +56,5 @@ def test_run_in_a_terminal_prints_the_note_before_the_program_is_compiled(monkey
     monkeypatch.setattr(terminal_dialogue, "send_to", open_dialogue)
     with pytest.raises(Unavailable):
         terminal_dialogue.run_in_terminal(
-            "http://gateway", RunRequest(source="class A { }"), (), bytearray(), fresh=False, token=None
+            "http://gateway", RunRequest(source="class A { }"), (), {}, bytearray(), fresh=False
         )

@@ -10,8 +10,7 @@ import pytest
 
 from cluster.api.schemas import BatchAnswer
 from cluster.client import Client, Rejected
-from cluster.client.calls import Calls
-from cluster.client.jar_uploads import steps_with_jars
+from cluster.client.calls import Calls, steps_with_jars
 from cluster.errors import JobError
 from tests.support.jars import sha256
 
@@ -22,9 +21,9 @@ class Recording(Client):
     def __init__(self, monkeypatch) -> None:
         super().__init__("http://unused")
         self.uploads, self.methods = {}, []
-        monkeypatch.setattr("cluster.client.transport.send", self.respond)
+        monkeypatch.setattr("cluster.client.sender.Sender._send_one", self.respond)
 
-    def respond(self, call, *_policy):
+    def respond(self, call):
         self.methods.append(call.method)
         name = call.path.rpartition("/")[2]
         if call.method == "PUT":

@@ -55,7 +55,7 @@ def test_a_file_name_cannot_imitate_the_words_of_a_code():
 
 
 def test_a_run_drops_its_own_key_only_if_the_store_fails():
-    call = Calls("").run("class A {}", {}, "", fresh=False)
+    call = Calls("").run("class A {}")
     assert "Idempotency-Key" not in call.without_store(receive(store_unavailable("full", 1))).headers
     assert call.without_store(receive(HttpProblem(503, "no leader"))) is None
 

@@ -17,6 +17,7 @@ from cluster.cli import main
 from cluster.cli.mcp import _Gateway
 from cluster.client import Client, Refused, Rejected, Retry, transport
 from cluster.client.errors import Unreachable
+from cluster.client.exercises import Link, StudentClient
 from cluster.client.retry import Attempts, Gateways
 from cluster.errors import RemoteProtocolError, Unavailable
 from tests.support.certificates import write_certificate
@@ -158,6 +159,24 @@ def test_the_connect_timeout_limits_neither_upload_nor_response(monkeypatch):
 
     with listening(slow) as url:
         assert Client(url, retry=Retry(tries=1)).run("a" * 20_000_000).job == "j"
+
+
+def test_a_students_client_stops_waiting_after_its_timeout():
+    def stay_silent(connection):
+        read_request(connection)
+        connection.recv(1)
+
+    with listening(stay_silent) as url, pytest.raises(Refused, match="no response in time"):
+        StudentClient(str(Link(url, "0" * 32, "a")), retry=Retry(tries=1), timeout_s=0.05).view()
+
+
+def test_a_refusal_is_read_although_the_server_closes_before_the_body_is_sent():
+    def refuse(connection):
+        connection.recv(1024)
+        connection.sendall(response(413, {"detail": "too large"}))
+
+    with listening(refuse) as url, pytest.raises(Rejected, match="too large"):
+        Client(url, retry=Retry(tries=1)).run("a" * 20_000_000)
 
 
 def test_a_gateway_that_accepts_no_connection_is_skipped(serve, monkeypatch):

@@ -1,5 +1,7 @@
 """The requests of `javacluster test`."""
 
+import json
+
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.cli.project_tests import ModuleFiles
 from cluster.cli.testing.suite import Suite
@@ -12,15 +14,15 @@ def test_classes_after_a_deadline_get_another_job_until_one_has_had_its_own(monk
     verdicts = {"A": ["passed"], "B": ["passed", "not_run"], "C": ["not_run"]}
     asked = []
 
-    def follow(_gateway, request, **_options):
-        asked.append(classes := [*request.unit_tests.classes])
+    def follow(_gateway, call):
+        asked.append(classes := json.loads(call.body)["unit_tests"]["classes"])
         if classes != ["C"]:
             tests = tuple(make_result(name, verdict=each) for name in classes for each in verdicts[name])
             raise Unfinished("late", ProgramResult(job="j", verdict=Verdict.EXPIRED, unit_tests=tests))
         yield ProgramResult(job="j", verdict=Verdict.OK, unit_tests=(make_result("C"),))
 
     monkeypatch.setattr("cluster.cli.testing.suite.follow_events", follow)
-    suite = Suite("unused", None, ModuleFiles({}, {}, {}, [], {}), RunRequest(), ())
+    suite = Suite("unused", ModuleFiles({}, {}, {}, [], {}), RunRequest(), ())
     results = [
         (test.test_class, test.verdict) for each in suite.run_classes([*"ABC"]) for test in each.unit_tests
     ]
@@ -31,11 +33,11 @@ def test_classes_after_a_deadline_get_another_job_until_one_has_had_its_own(monk
 def test_a_projects_own_tests_are_not_protected(monkeypatch):
     asked = []
 
-    def follow(_gateway, request, **_options):
-        asked.append(request.unit_tests.protected)
+    def follow(_gateway, call):
+        asked.append(json.loads(call.body)["unit_tests"]["protected"])
         yield ProgramResult(job="j", verdict=Verdict.OK, unit_tests=(make_result("A"),))
 
     monkeypatch.setattr("cluster.cli.testing.suite.follow_events", follow)
     files = ModuleFiles({"Bank.java": ""}, {"A.java": ""}, {}, [], {})
-    list(Suite("unused", None, files, RunRequest(), ()).run_classes(["A"]))
+    list(Suite("unused", files, RunRequest(), ()).run_classes(["A"]))
     assert asked == [False]
