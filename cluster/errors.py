@@ -27,6 +27,9 @@ class ProblemCode(StrEnum):
 OLD_GATEWAY = "if the request is correct, the gateway is too old for this client: update the gateway"
 """The remedy for a field or a route that a gateway does not know."""
 
+DEFAULT_JDK_MISSING = "the default JDK is missing"
+"""How a gateway's reason for not being ready begins if no worker has `java.default`."""
+
 
 class ClusterError(Exception):
     """Base of everything that this package raises on purpose."""

@@ -10,9 +10,6 @@ from collections.abc import Collection, Iterable, Iterator
 
 import attrs
 
-DEFAULT_JDK_MISSING = "the default JDK is missing"
-"""How a gateway's reason for not being ready begins if no worker has `java.default`."""
-
 LTS_RELEASES = (21, 25)
 TESTED_RELEASES = (17, 25, 26, 27)
 """Continuous integration tests the first two, and the slow check `named-jdk` the others."""

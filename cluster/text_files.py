@@ -7,6 +7,7 @@ it, and `decode_source` reports it.
 from __future__ import annotations
 
 import codecs
+from contextlib import suppress
 from typing import NamedTuple
 
 from cluster.errors import JobError
@@ -27,6 +28,9 @@ class NotText(JobError):
 
 
 def _detect(data: bytes) -> str:
+    with suppress(UnicodeDecodeError):
+        if "\0" not in data.decode():  # nearly every file; UTF-16 without a mark may be valid UTF-8 too
+            return "utf-8-sig" if data.startswith(codecs.BOM_UTF8) else "utf-8"
     import chardet  # slow to import
 
     found = chardet.detect(data, include_encodings=_ENCODINGS, max_bytes=len(data) + 1, compat_names=False)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from cluster.archives.member import ArchiveError, Member
-from cluster.archives.zip_file import TooManyMembers, list_zip
+from typing import TYPE_CHECKING
+
 from cluster.limits import MIB
+
+if TYPE_CHECKING:
+    from cluster.archives.member import Member
 
 JAR_ENDING = ".jar"
 JARS_MAX = 128
@@ -27,6 +30,9 @@ def list_jar(data: bytes) -> list[Member]:
     Raises:
         InvalidJar: it is not a jar, or exceeds a limit.
     """
+    from cluster.archives.member import ArchiveError  # every command imports this module for its constants
+    from cluster.archives.zip_file import TooManyMembers, list_zip
+
     try:
         entries = list_zip(data, JAR_ENTRIES_MAX)
     except TooManyMembers as error:

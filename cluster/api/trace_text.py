@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from itertools import islice, zip_longest
 from pathlib import PurePosixPath
 
-import attrs
+import msgspec
 from msgspec import UnsetType
 
 from cluster.api.schemas import ProgramResult
@@ -77,8 +77,7 @@ def lacks_end(trace: Trace) -> bool:
     return not {TraceCut.STEPS, TraceCut.BYTES}.isdisjoint(trace.cut)
 
 
-@attrs.frozen
-class _Row:
+class _Row(msgspec.Struct, frozen=True):
     """An event or a line of code, with what it changed and printed."""
 
     place: TraceStep | TraceFrame

@@ -10,7 +10,7 @@ from typing import Any
 import click
 
 from cluster.cli.announcements import Announcer
-from cluster.cli.class_path import print_maven_start
+from cluster.cli.dependencies import print_maven_start
 from cluster.projects.boundary import is_inside
 from cluster.projects.resolver import announce_maven
 from cluster.teaching.assignments.zipped import unpack_assignment

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterable, Sequence
 from itertools import filterfalse
 from pathlib import Path
-
-import attrs
-import click
 
 from cluster.api.jars import JAR_ENDING, JARS_MAX
 from cluster.api.schemas import SOURCE_ENDING, Runtimes
@@ -16,11 +12,8 @@ from cluster.client.calls import Calls
 from cluster.client.cli_requests import send_to, token_of_environment
 from cluster.errors import JobError
 from cluster.projects.boundary import is_readable
-from cluster.projects.build import read_build_file, read_build_files
-from cluster.projects.dependencies import Declarations, DependencyError, parse_coordinate
 from cluster.projects.layout import BUILD_FILES, JUNIT_JAR
 from cluster.projects.model import Module, Project
-from cluster.projects.plan import plan_java
 from cluster.source.lexer import strip_comments
 
 
@@ -48,11 +41,9 @@ def build_class_path(
         raise JobError(f"{builds[0]} and {builds[1]} are both build files: name one")
     found = list(jars)
     if builds or coordinates:
-        from cluster.projects.resolver import announce_maven, resolve  # slow to import
+        from cluster.cli.dependencies import resolve_named  # slow to import
 
-        declared = read_build_file(builds[0]) if builds else Declarations()
-        with announce_maven(print_maven_start):
-            found += resolve(declared.add(*map(parse_coordinate, coordinates)))
+        found += resolve_named(builds, coordinates)
     unique = list({jar.resolve(): jar for jar in (*found, *libraries)}.values())
     if len(unique) > JARS_MAX:
         raise JobError(f"the class path has {len(unique)} jars, over the limit of {JARS_MAX}: remove some")
@@ -60,34 +51,15 @@ def build_class_path(
 
 
 def resolve_module(project: Project, module: Module, *used: Module) -> list[Path]:
-    """Return the project's jars, and the dependencies of a module and of the modules that it uses.
-
-    An unresolved dependency is a warning, since the cluster's libraries may suffice. JUnit is the cluster's.
-    """
-    from cluster.projects.resolver import announce_maven, resolve  # slow to import
-
+    """Return the project's jars, and the dependencies of a module and of the modules that it uses."""
     found = [project.folder / jar for jar in project.jars]
     if outside := next(filterfalse(is_readable, found), None):
         raise JobError(f"{outside}: it is outside the only folder that may be read")
-    builds = read_build_files([project.folder / name for name in project.layout.build_files])
-    for name in dict.fromkeys(each.build_file for each in (module, *used) if each.build_file):
-        try:
-            if isinstance(declared := builds[project.folder / name], DependencyError):
-                raise declared
-            wanted = tuple(
-                each for each in declared.dependencies if not JUNIT_JAR.fullmatch(f"{each.artifact}.jar")
-            )
-            if wanted or declared.files:
-                with announce_maven(print_maven_start):
-                    found += resolve(attrs.evolve(declared, dependencies=wanted), now=time.time())
-        except DependencyError as error:
-            click.echo(f"warning: {name}: the cluster's own libraries are used instead: {error}", err=True)
+    if names := [*dict.fromkeys(each.build_file for each in (module, *used) if each.build_file)]:
+        from cluster.cli.dependencies import resolve_declared  # slow to import
+
+        found += resolve_declared(project, names)
     return list({jar.resolve(): jar for jar in found if not JUNIT_JAR.fullmatch(jar.name)}.values())
-
-
-def print_maven_start() -> None:
-    """Say that Maven starts, since it may take minutes."""
-    click.echo("resolving dependencies with Maven", err=True)
 
 
 def fetch_runtimes(gateway: str) -> Runtimes:
@@ -99,6 +71,8 @@ def fetch_project_java(project: Project | None, gateway: str, *, preview: bool) 
     """Return the fields of `java` with which a project gets its Java release."""
     if project is None or not project.layout.java_release:
         return {}
+    from cluster.projects.plan import plan_java  # slow to import
+
     return plan_java(project.layout.java_release, fetch_runtimes(gateway), preview=preview).fields
 
 

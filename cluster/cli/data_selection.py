@@ -8,7 +8,7 @@ import unicodedata
 from collections.abc import Callable, Collection, Iterable, Mapping
 from pathlib import Path, PurePosixPath
 
-import attrs
+import msgspec
 
 from cluster.api.schemas import DATA_NAME, EMPTY_FOLDER, FILE_NAME_CHARACTERS_MAX, SOURCE_ENDING
 from cluster.cli.sources import FOLDER_FILES_MAX
@@ -22,8 +22,7 @@ CODE_ENDINGS = (SOURCE_ENDING, ".class")
 _DATA_NAME = re.compile(DATA_NAME)
 
 
-@attrs.frozen
-class FoundData:
+class FoundData(msgspec.Struct, frozen=True):
     """The files that a program names.
 
     Attributes:
@@ -33,8 +32,8 @@ class FoundData:
         rewritable: the paths of the added files that the program may overwrite.
     """
 
-    files: dict[str, bytes] = attrs.Factory(dict)
-    origins: dict[str, Path] = attrs.Factory(dict)
+    files: dict[str, bytes] = {}
+    origins: dict[str, Path] = {}
     withheld: tuple[str, ...] = ()
     rewritable: frozenset[str] = frozenset()
 

@@ -14,8 +14,8 @@ from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 
-import attrs
 import click
+import msgspec
 from msgspec import UNSET
 from msgspec.structs import replace
 
@@ -57,8 +57,7 @@ _FOUND_RESOURCES = "source-resources/"
 _UNFIT = (HTTPStatus.REQUEST_ENTITY_TOO_LARGE, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
-@attrs.frozen
-class Origins:
+class Origins(msgspec.Struct, frozen=True):
     """The local files behind a form's further sources, its class path and its project's resources.
 
     Attributes:
@@ -68,11 +67,10 @@ class Origins:
     sources: Sequence[Path] = ()
     jars: Sequence[Path] = ()
     resources: Sequence[Path] = ()
-    texts: Mapping[Path, str] = attrs.Factory(dict)
+    texts: Mapping[Path, str] = {}
 
 
-@attrs.frozen
-class DataSearch:
+class DataSearch(msgspec.Struct, frozen=True):
     """The options for the search of data files.
 
     Attributes:
@@ -85,8 +83,7 @@ class DataSearch:
     has_libraries: bool = False
 
 
-@attrs.frozen
-class Form:
+class Form(msgspec.Struct, frozen=True):
     """One way to send a program.
 
     Attributes:
@@ -101,10 +98,14 @@ class Form:
     texts: Mapping[str, str]
     program: RunRequest
     start: RunRequest
-    jars: Mapping[str, LocalJar] = attrs.Factory(dict)
-    found: FoundData = attrs.Factory(FoundData)
-    origins: Origins = attrs.field(factory=Origins, eq=False)
-    added: Mapping[str, bytes] = attrs.field(factory=dict, eq=False)
+    jars: Mapping[str, LocalJar] = {}
+    found: FoundData = msgspec.field(default_factory=FoundData)
+    origins: Origins = Origins()
+    added: Mapping[str, bytes] = {}
+
+    def is_sent_like(self, other: Form) -> bool:
+        """Whether both forms make the same request."""
+        return (self.program, self.start) == (other.program, other.start)
 
 
 class ProgramForms:
@@ -271,7 +272,7 @@ class ProgramForms:
             self._by_file | needed, paths, Selection(taken, others, _FOUND_RESOURCES)
         )
         if any(path.startswith(_FOUND_RESOURCES) for path in found_data.files):
-            resources = attrs.evolve(resources, folders=(*resources.folders, _FOUND_RESOURCES))
+            resources = replace(resources, folders=(*resources.folders, _FOUND_RESOURCES))
         if resources.folders:  # first, as the resources of a build precede its dependencies
             resources_jar = DataAsked(base64=encode_base64(resources.create_jar()))
             by_name = {_RESOURCES_JAR: resources_jar, **by_name}
@@ -284,7 +285,7 @@ class ProgramForms:
             name: content for name, content in (found_data.files | data).items() if name not in named_data
         }
         rewritable = found_data.rewritable | resources.rewritable.intersection(added)
-        found_data = attrs.evolve(found_data, rewritable=rewritable)
+        found_data = replace(found_data, rewritable=rewritable)
         return Form(texts, program, start, local, found_data, origins, added)
 
     def _find_path_texts(self, texts: Mapping[str, str], *, has_jars: bool) -> PathTexts:
@@ -324,11 +325,9 @@ class ProgramForms:
         omitted = {path.as_posix() for path in unnamed}
         if not omitted:
             omitted = set(form.found.files)
-            form = attrs.evolve(form, found=form.found.withhold_all())
+            form = replace(form, found=form.found.withhold_all())
         kept = {name: content for name, content in files.items() if name not in omitted}
-        return self._send_complete(
-            attrs.evolve(form, program=replace(form.program, files=kept or UNSET)), send
-        )
+        return self._send_complete(replace(form, program=replace(form.program, files=kept or UNSET)), send)
 
     def _try_smaller(
         self, failed: Form | None, send: Callable[[Form], ProgramResult], reason: str
@@ -339,11 +338,11 @@ class ProgramForms:
             self._jars or self._coordinates or self._tests
         ):  # protected tests might get a class of the JDK
             builders.append(self._build_plain)
-        tried = [failed]
+        tried = [failed] if failed else []
         for build in builders:
             # Without a form, the failure is this host's, and a missing gateway must not hide it.
             with suppress(JobError, *([Refused] if failed is None else [])):
-                if (form := build()) in tried:
+                if any(map((form := build()).is_sent_like, tried)):
                     continue
                 tried.append(form)
                 if _has_compiled(result := send(form)):

@@ -13,8 +13,8 @@ import zipfile
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-import attrs
 import click
+import msgspec
 
 from cluster.api.schemas import EMPTY_FOLDER, SOURCE_ENDING
 from cluster.cli.project_additions import select_modules
@@ -27,8 +27,7 @@ from cluster.source.path_texts import PathTexts
 _WORKING_DIRECTORY = "/tmp/"  # noqa: S108 (the sandbox's own)
 
 
-@attrs.frozen
-class Resources:
+class Resources(msgspec.Struct, frozen=True):
     """Files by their paths in the working directory.
 
     Attributes:
@@ -39,8 +38,8 @@ class Resources:
         rewritable: the paths in `data` that the program may overwrite.
     """
 
-    data: Mapping[str, bytes] = attrs.Factory(dict)
-    output: Mapping[str, bytes] = attrs.Factory(dict)
+    data: Mapping[str, bytes] = {}
+    output: Mapping[str, bytes] = {}
     folders: tuple[str, ...] = ()
     origins: tuple[Path, ...] = ()
     rewritable: frozenset[str] = frozenset()

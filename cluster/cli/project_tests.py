@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 
-import attrs
+import msgspec
 
 from cluster.api.schemas import FILE_NAME
 from cluster.cli.class_path import resolve_module
@@ -22,8 +22,7 @@ _READ_IMPLICITLY = ("META-INF/", "junit-platform.properties")
 """The JDK and JUnit look for these on the class path, which has the working directory."""
 
 
-@attrs.frozen
-class ModuleFiles:
+class ModuleFiles(msgspec.Struct, frozen=True):
     """The contents of a request, by their paths in the working directory.
 
     Attributes:

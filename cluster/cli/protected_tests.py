@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-import attrs
 import click
+import msgspec
 from msgspec import UNSET
 
 from cluster.api.requests import encode_files
@@ -15,8 +15,7 @@ from cluster.cli.class_path import select_jars
 from cluster.cli.sources import files_of, read_data, read_sources
 
 
-@attrs.frozen
-class ProtectedTests:
+class ProtectedTests(msgspec.Struct, frozen=True):
     """The tests of a command line.
 
     Attributes:

@@ -101,21 +101,27 @@ def _find_own_listener(address: ipaddress.IPv4Address, port: int) -> str:
 def _find_node(inode: str) -> _Listener | None:
     """Return a node's socket with its token. The node opens that file before it listens."""
     name = f"socket:[{inode}]"
-    for process in _PROC.glob("[0-9]*"):
-        with contextlib.suppress(OSError):  # it has ended
-            is_node = _NODE_COMMAND.search((process / "cmdline").read_bytes())
-            if not is_node or process.stat().st_uid != os.geteuid():
+    for process in filter(str.isdigit, os.listdir(_PROC)):
+        with (
+            contextlib.suppress(OSError),
+            open(f"{_PROC}/{process}/cmdline", "rb", 0) as command,
+        ):  # it may end
+            if (
+                not _NODE_COMMAND.search(command.read())
+                or os.stat(f"{_PROC}/{process}").st_uid != os.geteuid()
+            ):
                 continue
-            opened = _list_open_files(process)
+            opened = _list_open_files(f"{_PROC}/{process}/fd")
             if name in opened and _OWNER_FILE in opened:
-                return _Listener(opened[name], name, opened[_OWNER_FILE].read_text(encoding="ascii").strip())
+                token = Path(opened[_OWNER_FILE]).read_text(encoding="ascii").strip()
+                return _Listener(Path(opened[name]), name, token)
     return None
 
 
-def _list_open_files(process: Path) -> dict[str, Path]:
-    """Return a process's descriptors by their files' names."""
+def _list_open_files(folder: str) -> dict[str, str]:
+    """Return a process's descriptors by their files' names. With `Path`, this takes four times as long."""
     opened = {}
-    for descriptor in (process / "fd").iterdir():
+    for descriptor in (f"{folder}/{number}" for number in os.listdir(folder)):
         with contextlib.suppress(OSError):  # it was closed
-            opened[descriptor.readlink().name.removesuffix(" (deleted)")] = descriptor
+            opened[os.path.basename(os.readlink(descriptor)).removesuffix(" (deleted)")] = descriptor
     return opened

@@ -16,8 +16,8 @@ from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth, is_def
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
+from cluster.errors import DEFAULT_JDK_MISSING
 from cluster.ids import NodeId, Role, State, Status
-from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.wire.certificates import Expiry
 from cluster.wire.health import Cause
 from cluster.wire.load import Load

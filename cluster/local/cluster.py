@@ -14,12 +14,13 @@ import shlex
 import signal
 from collections.abc import Callable, Collection, Iterable
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
 from cluster import client
 from cluster.errors import (
+    DEFAULT_JDK_MISSING,
     ConfigError,
     EnvironmentFault,
     MissingCluster,
@@ -29,7 +30,6 @@ from cluster.errors import (
 )
 from cluster.host_resources import BACKUPS, SHARED_CPUS
 from cluster.ids import Role
-from cluster.java_releases import DEFAULT_JDK_MISSING
 from cluster.local import settings
 from cluster.local.forks import OUTPUT, command_of, forked
 from cluster.local.namespaces import Namespaces
@@ -44,9 +44,11 @@ from cluster.local.processes import (
     stop,
     wait_until,
 )
-from cluster.local.start_watch import StartWatch
 from cluster.net.disk.atomic_write import PUBLIC_MODE, replace_file
 from cluster.net.signals import SKIP_DRAIN
+
+if TYPE_CHECKING:
+    from cluster.local.start_watch import StartWatch
 
 HOST = "127.0.0.1"
 JAVA = "java"
@@ -680,6 +682,8 @@ class LocalCluster:
             EnvironmentFault: a node ended; the text has the last line that it printed.
             Unavailable: the cluster does not serve, and nothing moves; the text says where each node stands.
         """
+        from cluster.local.start_watch import StartWatch  # most commands need only the layout
+
         view = client.ClusterView()
         nodes = [process.id for process in self.processes() if process.pid or process.id in started]
         watch = StartWatch({node: self.layout.name(node) for node in nodes}, patience_s)

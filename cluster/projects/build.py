@@ -22,14 +22,13 @@ from cluster.projects.gradle import dependencies as gradle_dependencies
 from cluster.projects.gradle import layout as gradle_layout
 from cluster.projects.gradle import settings as gradle_settings
 from cluster.projects.gradle.script import (
-    SCRIPT_FILES,
     Script,
     ScriptFile,
     find_root_project,
     flatten_blocks,
     read_script,
 )
-from cluster.projects.layout import DeclaredLayout
+from cluster.projects.layout import AGGREGATORS, SCRIPT_FILES, DeclaredLayout
 from cluster.projects.maven import checkstyle as maven_checkstyle
 from cluster.projects.maven import dependencies as maven_dependencies
 from cluster.projects.maven import layout as maven_layout
@@ -38,7 +37,6 @@ from cluster.projects.maven.pom import MalformedPom, Pom, list_subprojects, pars
 from cluster.projects.named_paths import check_named_path, is_refusing
 from cluster.projects.settings import BuildSettings, add_junit_parameters
 
-_AGGREGATORS = ("pom.xml", "settings.gradle", "settings.gradle.kts")
 _MAVEN_OPTIONS = ".mvn/maven.config"
 _JUNIT_FILES = (
     "src/test/resources/junit-platform.properties",
@@ -76,7 +74,7 @@ def read_declared_layout(file: Path, root: Path) -> DeclaredLayout:
 
 def lists_module(folder: Path, name: str) -> bool:
     """Whether the POM or the Gradle settings in a folder have a module with a folder of this name."""
-    for file in filter(Path.is_file, (folder / each for each in _AGGREGATORS)):
+    for file in filter(Path.is_file, (folder / each for each in AGGREGATORS)):
         try:
             if file.name == "pom.xml":
                 project = read_pom(file.absolute(), folder).lineage[0].element
@@ -98,7 +96,7 @@ def check_other_builds(folder: Path, names: Collection[str]) -> None:
         return
     for name in sorted(names):
         file = folder / name
-        if file.name not in {*_AGGREGATORS, *SCRIPT_FILES}:
+        if file.name not in {*AGGREGATORS, *SCRIPT_FILES}:
             continue
         try:
             if file.name == "pom.xml":

@@ -5,16 +5,21 @@ from __future__ import annotations
 import posixpath
 import re
 from collections.abc import Collection, Iterable
+from typing import TYPE_CHECKING
 
-import attrs
+import msgspec
 
-from cluster.projects.data_files import NamedPaths
+if TYPE_CHECKING:
+    from cluster.projects.data_files import NamedPaths
 
 PLAIN = "plain folder"
 MAVEN = "Maven"
 GRADLE = "Gradle"
 
-BUILD_FILES = ("pom.xml", "build.gradle", "build.gradle.kts")
+SCRIPT_FILES = ("build.gradle", "build.gradle.kts")
+BUILD_FILES = ("pom.xml", *SCRIPT_FILES)
+AGGREGATORS = ("pom.xml", "settings.gradle", "settings.gradle.kts")
+"""The files that list the modules of a build."""
 
 BUILD_FOLDERS = frozenset({"target", "build", "bin", "out", "dist"})
 """Build output folders, in lower case."""
@@ -39,8 +44,7 @@ LIBRARY_FOLDERS = frozenset({"lib", "libs", "+libs", "javalib", "library", "libr
 _PLAIN_CLASS_PATH = ("test/", "src/")
 
 
-@attrs.frozen
-class DeclaredLayout:
+class DeclaredLayout(msgspec.Struct, frozen=True):
     """A project file's additions to the standard layout. Paths are as written, relative to its folder.
 
     Attributes:
@@ -56,8 +60,7 @@ class DeclaredLayout:
     not_applied: tuple[tuple[str, str], ...] = ()
 
 
-@attrs.frozen
-class Layout:
+class Layout(msgspec.Struct, frozen=True):
     """The structure of a project. Folders are relative to the project, and end in a slash or are empty.
 
     Attributes:

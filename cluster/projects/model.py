@@ -7,12 +7,18 @@ from collections.abc import Iterator, Mapping
 from itertools import islice
 from pathlib import Path
 
-import attrs
+import msgspec
 
 from cluster.errors import JobError
 from cluster.projects.boundary import check_readable, is_readable
-from cluster.projects.build import lists_module
-from cluster.projects.layout import BUILD_FILES, PLAIN, TEST_FRAMEWORK_JAR, Layout, find_build_file
+from cluster.projects.layout import (
+    AGGREGATORS,
+    BUILD_FILES,
+    PLAIN,
+    TEST_FRAMEWORK_JAR,
+    Layout,
+    find_build_file,
+)
 from cluster.projects.recognition import is_project_folder, read_layout
 from cluster.source.declarations import read_declarations
 from cluster.text_files import decode_source
@@ -25,8 +31,7 @@ _GENERATED = (".class", ".ctxt", ".iml", "package.bluej", "~")
 _MODULE_DEPTH_MAX = 2
 
 
-@attrs.frozen
-class Module:
+class Module(msgspec.Struct, frozen=True):
     """A part of a project with its own class path and working directory. Paths are relative to the project.
 
     Attributes:
@@ -47,8 +52,7 @@ class Module:
     build_file: str
 
 
-@attrs.frozen
-class Project:
+class Project(msgspec.Struct, frozen=True):
     """A project on this machine. `jars` are its libraries, without JUnit's own."""
 
     folder: Path
@@ -77,12 +81,20 @@ def find_project_folder(path: Path) -> Path | None:
     if found is None:
         return None
     for parent in filter(is_readable, found.parents):
-        is_module = len(found.relative_to(parent).parts) <= _MODULE_DEPTH_MAX and lists_module(
+        is_module = len(found.relative_to(parent).parts) <= _MODULE_DEPTH_MAX and _lists_module(
             parent, found.name
         )
         if is_module or (parent == found.parent and _has(parent, "package.bluej")):
             found = parent
     return found if path.is_absolute() else Path(os.path.relpath(found))
+
+
+def _lists_module(folder: Path, name: str) -> bool:
+    if not _has(folder, *AGGREGATORS):
+        return False
+    from cluster.projects.build import lists_module  # slow to import
+
+    return lists_module(folder, name)
 
 
 def _has(folder: Path, *names: str) -> bool:

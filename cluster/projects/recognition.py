@@ -8,16 +8,16 @@ import re
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-import attrs
+from msgspec.structs import replace
 
 from cluster.projects import ide
-from cluster.projects.build import check_other_builds, read_declared_layout
-from cluster.projects.gradle.script import SCRIPT_FILES
 from cluster.projects.layout import (
+    AGGREGATORS,
     BUILD_FILES,
     GRADLE,
     MAVEN,
     PLAIN,
+    SCRIPT_FILES,
     TEST_FOLDERS,
     DeclaredLayout,
     Layout,
@@ -30,7 +30,7 @@ _MODULE = re.compile(r"((?:[^/]+/)*?)src/(test|main)/")
 
 def is_project_folder(folder: Path) -> bool:
     """Whether a folder has a file of a build tool or an IDE."""
-    names = (*BUILD_FILES, "settings.gradle", "settings.gradle.kts", ".classpath", "package.bluej")
+    names = (*BUILD_FILES, *AGGREGATORS, ".classpath", "package.bluej")
     return any(os.path.isfile(folder / name) for name in names) or bool(ide.find_intellij_modules(folder))
 
 
@@ -40,6 +40,22 @@ def read_layout(folder: Path, names: Collection[str]) -> Layout:
     Raises:
         ConfigError: a project file is malformed.
     """
+    if any(name.endswith((*BUILD_FILES, *AGGREGATORS)) for name in names) and (
+        built := _read_build(folder, names)
+    ):
+        return built
+    for name, read in (("Eclipse", ide.read_eclipse), ("IntelliJ", ide.read_intellij)):
+        if declared := read(folder):
+            _check_paths(declared, folder, f"the project file of {name}")
+            return _extend(_standard_layout(name, names), "", declared)
+    if (folder / "package.bluej").is_file():
+        return Layout("BlueJ", main_roots=("",))
+    return _guess_layout(names)
+
+
+def _read_build(folder: Path, names: Collection[str]) -> Layout | None:
+    from cluster.projects.build import check_other_builds, read_declared_layout  # slow to import
+
     check_other_builds(folder, names)
     for name, build_files in ((MAVEN, ("pom.xml",)), (GRADLE, SCRIPT_FILES)):
         layout = _standard_layout(name, names, build_files)
@@ -49,13 +65,7 @@ def read_layout(folder: Path, names: Collection[str]) -> Layout:
                 _check_paths(added, (folder / file).parent, file)
                 layout = _extend(layout, posixpath.dirname(file), added)
             return layout
-    for name, read in (("Eclipse", ide.read_eclipse), ("IntelliJ", ide.read_intellij)):
-        if declared := read(folder):
-            _check_paths(declared, folder, f"the project file of {name}")
-            return _extend(_standard_layout(name, names), "", declared)
-    if (folder / "package.bluej").is_file():
-        return Layout("BlueJ", main_roots=("",))
-    return _guess_layout(names)
+    return None
 
 
 def _check_paths(declared: DeclaredLayout, start: Path, origin: str) -> None:
@@ -94,7 +104,7 @@ def _extend(layout: Layout, module: str, declared: DeclaredLayout) -> Layout:
 
     main = (*locate(declared.main_roots), *layout.main_roots)
     tests = (root for root in locate(declared.test_roots) if not any(each.startswith(root) for each in main))
-    return attrs.evolve(
+    return replace(
         layout,
         main_roots=main,
         test_roots=(*tests, *layout.test_roots),

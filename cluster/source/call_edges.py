@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from itertools import pairwise
 
-import attrs
+import msgspec
 
 from cluster.source import file_api
 from cluster.source.text_flow import ANYWHERE, Call, Compared, Expression, Node, TextFlow
@@ -20,8 +20,7 @@ INPUT_LINE: Node = object()
 _CONSOLES = frozenset({"out", "err", "IO", "StdOut", "JOptionPane"})
 
 
-@attrs.frozen
-class _Parameter:
+class _Parameter(msgspec.Struct, frozen=True):
     """The node for a parameter of the methods with this name; without `count`, for all their parameters."""
 
     method: str

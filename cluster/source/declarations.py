@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-import attrs
+import msgspec
 
 from cluster.source.lexer import KEYWORDS, WORD, strip_code
 
@@ -32,8 +32,7 @@ _PACKAGE_MAX = 65_535
 """Characters of a package name: no class file can hold a longer one."""
 
 
-@attrs.frozen
-class Declarations:
+class Declarations(msgspec.Struct, frozen=True):
     """The top-level declarations of a source.
 
     Attributes:

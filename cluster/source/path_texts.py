@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, S
 from itertools import pairwise
 from typing import NamedTuple
 
-import attrs
+import msgspec
 
 from cluster.source import file_api
 from cluster.source.call_edges import INPUT_LINE, READ, WRITTEN, CallEdges
@@ -40,8 +40,7 @@ class Pattern(NamedTuple):
     end: str
 
 
-@attrs.frozen
-class PathTexts:
+class PathTexts(msgspec.Struct, frozen=True):
     """A program's texts, by what it may do with them.
 
     Attributes:
@@ -62,8 +61,7 @@ class PathTexts:
     mentioned: tuple[str, ...] = ()
 
 
-@attrs.frozen
-class _PathNodes:
+class _PathNodes(msgspec.Struct, frozen=True):
     """The nodes whose text may become a path. The attributes are as in `PathTexts`."""
 
     read: Set[Node]

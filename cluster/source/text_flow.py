@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Sequence
 
-import attrs
+import msgspec
 
 from cluster.source.folded_tokens import PRIMITIVES, ends_type, is_name, is_text, list_lambda_parameters
 from cluster.source.lexer import KEYWORDS
@@ -29,16 +29,14 @@ _TEXTLESS_CLASSES = frozenset({"System", "File"})
 """Their fields, such as `out`, hold no text of the program."""
 
 
-@attrs.define
-class Expression:
+class Expression(msgspec.Struct):
     """A value, and the variable with which it begins: `file` in `file.getName()`."""
 
-    node: Node = attrs.Factory(object)
+    node: Node = msgspec.field(default_factory=object)
     variable: str = ""
 
 
-@attrs.frozen
-class Call:
+class Call(msgspec.Struct, frozen=True):
     """A call of a method or a constructor. The graph has no edges for it, because they depend on its meaning.
 
     Attributes:
@@ -56,8 +54,7 @@ class Call:
     end: int
 
 
-@attrs.frozen
-class Method:
+class Method(msgspec.Struct, frozen=True):
     """A declared method or constructor. `is_callback`: other code than calls of its name may run it."""
 
     name: str
@@ -65,15 +62,13 @@ class Method:
     is_callback: bool
 
 
-@attrs.frozen
-class Compared:
+class Compared(msgspec.Struct, frozen=True):
     """The node for the texts with which a variable is compared."""
 
     variable: str
 
 
-@attrs.define
-class _Bracket:
+class _Bracket(msgspec.Struct):
     """The state inside a pair of brackets.
 
     Attributes:
@@ -91,11 +86,11 @@ class _Bracket:
     start: int
     receiver: Expression
     is_array: bool = False
-    parts: list[Expression] = attrs.Factory(list)
-    starts: list[int] = attrs.Factory(list)
-    target: Node = attrs.Factory(object)
+    parts: list[Expression] = []
+    starts: list[int] = []
+    target: Node = msgspec.field(default_factory=object)
     operand: Expression | None = None
-    declared: list[str] = attrs.Factory(list)
+    declared: list[str] = []
     is_internal: bool = False
     in_label: bool = False
 

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 
-import attrs
+import msgspec
 
 from cluster.api.schemas import CompiledEvent, ProgramResult, TestsEvent, UnitTestResult
 from cluster.cli.spinner import show_spinner
@@ -19,8 +19,7 @@ from cluster.source.name_patterns import outermost
 from cluster.wire.jobs import TestVerdict
 
 
-@attrs.frozen
-class ClassRuns:
+class ClassRuns(msgspec.Struct, frozen=True):
     """The unit tests of a module.
 
     Attributes:

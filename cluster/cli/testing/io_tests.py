@@ -99,7 +99,7 @@ def remove_files(module: Module, is_removed: Callable[[str], bool]) -> Module:
     def keep(resources: Mapping[str, str]) -> dict[str, str]:
         return {name: path for name, path in resources.items() if not is_removed(path)}
 
-    return attrs.evolve(
+    return replace(
         module,
         sources=tuple(path for path in module.sources if not is_removed(path)),
         tests=tuple(path for path in module.tests if not is_removed(path)),

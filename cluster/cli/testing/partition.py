@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 
-import attrs
+from msgspec.structs import replace
 
 from cluster.cli.project_tests import ModuleFiles
 from cluster.errors import JobError
@@ -49,7 +49,7 @@ class Partition:
         if size <= self._bytes_max:
             sources = {name: self._texts[name] for name in self._files.sources if name in used}
             tests = {name: self._texts[name] for name in self._files.tests if name in used}
-            yield classes, attrs.evolve(self._files, sources=sources, tests=tests)
+            yield classes, replace(self._files, sources=sources, tests=tests)
         elif len(classes) > 1:
             yield from self.split(classes[: len(classes) // 2])
             yield from self.split(classes[len(classes) // 2 :])

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import attrs
+import msgspec
 from msgspec.structs import replace
 
 from cluster.api.compile_only import ADDED_BYTES
@@ -62,8 +63,7 @@ LIMITS = {"wall_s": 60, "cpu_s": 30, "compile_s": 60, "memory_bytes": 512 * MIB,
 _LANGUAGES = {".kt": "Kotlin", ".groovy": "Groovy", ".scala": "Scala"}
 
 
-@attrs.frozen
-class Options:
+class Options(msgspec.Struct, frozen=True):
     """The options of the command.
 
     Attributes:
@@ -82,7 +82,7 @@ class Options:
     no_share_jvm: bool = False
     compile_only: bool = False
     groups: int = 1
-    announcer: Announcer = attrs.Factory(Announcer)
+    announcer: Announcer = msgspec.field(default_factory=Announcer)
 
 
 def find_folder(path: Path) -> Path:
@@ -171,14 +171,14 @@ class ProjectRun:
         if not modules:
             raise JobError(f"there are no Java sources in {os.path.abspath(self._options.path)}")
         for module in modules:
-            files = self._read_files(attrs.evolve(module, data=()))
+            files = self._read_files(replace(module, data=()))
             suite = self._create_suite(files, self._read_build(module))
             sources = Sources({**files.sources, **files.tests}, files.origins)
             partition = Partition(files, self._runtimes.request.source_bytes - ADDED_BYTES)
             classes = [name for text in sources.texts.values() for name in read_declarations(text).names()]
             for _classes, part in partition.split(classes):
                 if not self._console.collect(
-                    "compiling", attrs.evolve(suite, files=part).compile(), sources, bool
+                    "compiling", replace(suite, files=part).compile(), sources, bool
                 ):
                     return
 
@@ -209,7 +209,7 @@ class ProjectRun:
             return module
         file = project.folder / self._place
         needed = {self._place, *map(project.path_of, find_sources({file: read_source(file)}, {}))}
-        return attrs.evolve(
+        return replace(
             module,
             sources=tuple(path for path in module.sources if path in needed),
             tests=tuple(path for path in module.tests if path in needed),
@@ -240,7 +240,7 @@ class ProjectRun:
         if not schedule.may_have_suite:
             self._note_excluded(module, schedule)
         if schedule.classes or cases:
-            suite = self._create_suite(attrs.evolve(files, tests=schedule.deselect()), build)
+            suite = self._create_suite(replace(files, tests=schedule.deselect()), build)
             sources = Sources({**files.sources, **files.tests}, files.origins)
             total = sum(schedule.classes.values()) + len(cases)
             if (
@@ -269,7 +269,7 @@ class ProjectRun:
             )
         for group in runs.schedule.split_batches(self._options.groups):
             for classes, files in partition.split(group):
-                if not runs.run(attrs.evolve(suite, files=files), classes):
+                if not runs.run(replace(suite, files=files), classes):
                     return False
         if missing := runs.schedule.list_missing():
             self._console.errors.append(f"JUnit ignored all tests of {abbreviate(missing)}")

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 from pathlib import Path
 
-import attrs
+import msgspec
 
 from cluster.api.failure_message import restore_lines
 from cluster.api.schemas import UnitTestResult
@@ -54,8 +54,7 @@ def format_name(test: UnitTestResult) -> str:
     return f"{test.test_class}#{test.name.partition('(')[0]}" if test.name else test.test_class
 
 
-@attrs.frozen
-class Sources:
+class Sources(msgspec.Struct, frozen=True):
     """The sources of a request, for turning its names into local files.
 
     Attributes:

@@ -6,7 +6,6 @@ from collections import deque
 from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
 from pathlib import Path
 
-import attrs
 import msgspec
 from msgspec import UNSET
 
@@ -21,8 +20,7 @@ from cluster.client.jars import LocalJar, hash_jars
 from cluster.wire.jobs import TestVerdict
 
 
-@attrs.frozen
-class Suite:
+class Suite(msgspec.Struct, frozen=True):
     """The files of a module, and where they run.
 
     Attributes:

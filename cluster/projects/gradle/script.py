@@ -23,8 +23,7 @@ from cluster.projects.dependencies import (
 from cluster.projects.files import name_file, read_entries, read_optional, read_text
 from cluster.projects.gradle.lexer import SPACE, Node, group_brackets, split_script
 from cluster.projects.gradle.values import VALUE_MAX, Evaluator, NotConstant, Unknown, Value
-
-SCRIPT_FILES = ("build.gradle", "build.gradle.kts")
+from cluster.projects.layout import SCRIPT_FILES as SCRIPT_FILES
 
 _SHARED_SCOPES = ("allprojects", "subprojects")
 _SCOPE = re.compile(r"(allprojects|subprojects)(?:\.|$)")
