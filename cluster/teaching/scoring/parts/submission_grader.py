@@ -90,7 +90,8 @@ class SubmissionGrader:
         except JobError as error:
             return ungraded(rubric, submission, str(error))
         others: list[Rounds[Any]] = [scorer.score(submission, contents) for scorer in self._scorers]
-        results, *parts = yield from gather([run_tasks(rubric, requests, tasks), *others])
+        own = run_tasks(rubric, requests, tasks, is_reference=submission.is_reference)
+        results, *parts = yield from gather([own, *others])
         if self._rules:
             runners = [task.with_runners for task in tasks if task.with_runners]
             scans = (yield runners) if runners else []
@@ -159,7 +160,7 @@ class SubmissionGrader:
             tasks, _notes = self._requests.tasks(restored)
         except NoProgram:  # its changes are all that it has
             return [self._given.doubt(changed, is_needed=False)]
-        results = yield from self._requests.run(tasks)
+        results = yield from run_tasks(self._rubric, self._requests, tasks)
         other = grade_submission(self._rubric, self._environment, grade.submission, (), results)
         if other.points is not None and other.points >= grade.points:
             return []

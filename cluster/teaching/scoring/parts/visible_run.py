@@ -1,6 +1,7 @@
-"""Omits an exercise's job of the visible unit tests where it could add nothing to the result.
+"""Omits the job of the visible unit tests where it could add nothing to feedback, in `grade` and exercises.
 
-An exercise shows neither the output nor the time of a passed test, unlike the `junit.xml` of `grade`.
+Feedback has no text about a passed test. Such a test then lacks its output and its time, as a hidden test
+does: in the job with all tests, a submission could encode a hidden test's values in either.
 
 The choice must tell a submission's author nothing about the hidden tests. It therefore depends only on the
 submission's sources and on the visible tests' verdicts, which feedback shows anyway. Compiler messages of the
@@ -31,7 +32,7 @@ from cluster.teaching.scoring.tasks.task import Task, select_sources
 def verify_visible_part(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubric]:
     """Set `may_omit_visible_job` if the visible tests alone compile silently with the teacher's code."""
     assignment = rubric.assignment
-    if assignment.shown is None or assignment.modules or not rubric.has_hidden_units:
+    if assignment.modules or not rubric.has_hidden_units:
         return rubric
     if any(item.disabled and not item.hidden for item in rubric.items):  # feedback has JUnit's reason
         return rubric
@@ -45,10 +46,13 @@ def verify_visible_part(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubr
 
 
 def run_tasks(
-    rubric: Rubric, requests: ModuleRequests, tasks: Sequence[Task]
+    rubric: Rubric, requests: ModuleRequests, tasks: Sequence[Task], *, is_reference: bool = False
 ) -> Rounds[list[ProgramOutcome]]:
-    """Return the results of `requests.run`. That of the visible tests is empty if feedback needs none."""
-    if not rubric.may_omit_visible_job or _names_changed_class(rubric, *tasks[:2]):
+    """Return the results of `requests.run`. That of the visible tests is empty if feedback needs none.
+
+    The teacher's reference keeps both results, which are cached: the advice on limits needs its times.
+    """
+    if is_reference or not rubric.may_omit_visible_job or _names_changed_class(rubric, *tasks[:2]):
         return (yield from requests.run(tasks))
     whole, *cases = yield from requests.run([tasks[0], *tasks[2:]])
     has_passed = _passes_visible_tests(rubric, [whole, *cases])

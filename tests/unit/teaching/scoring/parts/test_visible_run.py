@@ -1,4 +1,4 @@
-"""An exercise omits the job of the visible tests only if its result cannot show the difference."""
+"""Grading omits the job of the visible tests only if its result cannot show the difference."""
 
 import attrs
 import pytest
@@ -108,8 +108,8 @@ def test_a_version_may_omit_the_job_only_if_its_visible_part_compiles_silently(t
     assert not may_omit(rubric, ProgramOutcome("worker_lost"))
 
 
-def test_grade_never_omits_the_job(tmp_path):
-    assert not may_omit(create_rubric(tmp_path, shown=None))
+def test_grade_omits_the_job_as_an_exercise_does(tmp_path):
+    assert may_omit(create_rubric(tmp_path, shown=None))
 
 
 def test_a_version_with_a_disabled_visible_test_never_omits_the_job(tmp_path):
