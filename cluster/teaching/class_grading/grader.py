@@ -5,7 +5,7 @@ This module sends nothing itself: it yields steps, which the blocking client and
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterator, Sequence
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 from typing import Any, TypeVar
@@ -34,6 +34,8 @@ from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
 from cluster.teaching.scoring.published.size import check_assignment_size
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
@@ -42,6 +44,9 @@ from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, require_runs
 
 T = TypeVar("T")
+
+GUESSED_MAX = 4
+"""Submissions that start beside the baseline. If it changes the policy, they run again."""
 
 
 def grading_steps(
@@ -142,6 +147,15 @@ def _verify_and_grade(
     def check(rounds: Rounds[T]) -> Generator[Step, Any, T]:
         return queue.run(require_runs(rounds, "a check of the assignment"))
 
+    def guess(policy: Policy) -> Iterator[Rounds[Any]]:
+        """Yield the later computations for the rubric that the sources suggest."""
+        likely = Rubric(assignment, build_items(assignment, None, is_solution=False), policy=policy)
+        yield check_idle_program(likely, environment)
+        yield verify_visible_part(likely, requests)
+        likely = attrs.evolve(likely, may_omit_visible_job=likely.has_hidden_units and not assignment.modules)
+        grader = SubmissionGrader(requests.for_submissions(likely), likely, environment)
+        yield from (grader.grade(each) for each in submissions[:GUESSED_MAX] if not each.is_reference)
+
     survey = Survey()
     if any(source.inferred for source in assignment.sources):
         survey = yield Work(lambda: survey_class(assignment, submissions))
@@ -150,7 +164,7 @@ def _verify_and_grade(
         assignment = yield from check(complete_cases(assignment, environment))
         assignment = yield Work(lambda: protect(assignment, survey))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
-        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions)
+        rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, guess)
         rubric = yield from check(settle_data(rubric, environment))
         if rubric.assignment.data != assignment.data:
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))

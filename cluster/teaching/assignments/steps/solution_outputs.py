@@ -41,7 +41,7 @@ from cluster.teaching.scoring.points.legacy_text import (
     is_legacy,
 )
 from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts, shorten
-from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 
 RUNS = 2
 RUNS_WITH_CHANCE = 12
@@ -112,8 +112,8 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
     solution_checks.check_comparable(solution, runs)
     run_count = RUNS if _CHANCE.isdisjoint(solution.words) else RUNS_WITH_CHANCE
     differences: dict[str, str] = {}
-    for repeat in range(1, run_count):
-        reruns = yield from solution.run(assignment, [run.case for run in runs], repeat)
+    repeats = [solution.run(assignment, [run.case for run in runs], repeat) for repeat in range(1, run_count)]
+    for reruns in (yield from gather(repeats)):
         yield from solution_checks.check_success(assignment, solution, reruns)
         differences.update(solution_checks.find_variations(assignment, runs, reruns))
     if differences:

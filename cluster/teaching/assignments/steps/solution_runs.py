@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Mapping, Sequence
+from itertools import chain
 
 import attrs
 import msgspec
@@ -163,9 +164,8 @@ class Solution:
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and return each run with all files that it has written."""
-        runs: list[SolutionRun] = []
-        for start in range(0, len(cases), OBSERVED_MAX):
-            runs += yield from self.watch(assignment, cases[start : start + OBSERVED_MAX])
+        parts = (cases[start : start + OBSERVED_MAX] for start in range(0, len(cases), OBSERVED_MAX))
+        runs = list(chain(*(yield from gather([self.watch(assignment, part) for part in parts]))))
         check_finished(runs)
         if not self.may_write or not cases:
             return runs

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Generator, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
@@ -13,6 +13,7 @@ from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
+from cluster.teaching.assignments.steps.empty_submission import may_pass_without_code
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
@@ -50,6 +51,9 @@ _EMPTY = "empty submission"
 _Results = dict[str, list[ProgramOutcome]]
 """The results of each program's jobs, by the program's name in messages."""
 
+Guess = Callable[[Policy], Iterable[Rounds[Any]]]
+"""Returns the computations that follow the verification, if this policy turns out to be the final one."""
+
 
 def survey_class(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
     """Return what the students' sources show about the assignment's classes."""
@@ -85,7 +89,7 @@ class Verifier:
         self._programs: dict[str, Contents] = {}
         self._results: _Results = {}
 
-    def verify(self, submissions: Sequence[Submission]) -> Generator[Step, Any, Rubric]:
+    def verify(self, submissions: Sequence[Submission], guess: Guess) -> Generator[Step, Any, Rubric]:
         """Return the rubric, with warnings about the assignment.
 
         Raises:
@@ -95,8 +99,11 @@ class Verifier:
         if not self._assignment.tests and not self._assignment.cases:  # students write only tests
             return baseline.build_rubric(self._assignment, baseline.Baseline([], []), Policy())
         self._programs = yield Work(self._choose_programs)
-        policy = yield from self._learn_policy()
+        policy = yield from self._learn_policy(guess)
         policy = yield from self._doubt_protection(policy)
+        if _EMPTY not in self._programs and (yield Work(lambda: self._needs_empty(policy))):
+            self._programs[_EMPTY] = baseline.EMPTY
+            self._results |= yield from self._run(policy, {_EMPTY: baseline.EMPTY})
         for name in list(self._programs):
             self._check_accepted(name)
             self._check_finished(name)
@@ -126,22 +133,42 @@ class Verifier:
         return self._programs[_SOLUTION].sources.values()
 
     def _choose_programs(self) -> dict[str, Contents]:
-        """Return the reference, and an empty submission if the assignment has code that runs without one."""
+        """Return the reference, and an empty submission if a test may pass without one."""
         assignment = self._assignment
         programs = {}
+        solution: Collection[str] = ()
         if assignment.solution:
             programs[_SOLUTION] = contents_of(assignment.solution, modules=self._requests.module_words)
+            solution = programs[_SOLUTION].sources.values()
         elif assignment.tests and (starter := baseline.starter_of(assignment)):
             programs[_STARTER] = starter
-        if assignment.tests or assignment.select(Role.PROVIDED, Role.FALLBACK):
+        if may_pass_without_code(assignment, solution):
             programs[_EMPTY] = baseline.EMPTY
         return programs
 
-    def _learn_policy(self) -> Generator[Step, Any, Policy]:
+    def _needs_empty(self, policy: Policy) -> bool:
+        """Whether the solution's run refutes the sources: it has further tests, or a class has a namesake."""
+        if not self._assignment.tests:
+            return False
+        result = _get_unit_result(self._results[_SOLUTION])
+        has_namesake = bool(policy.namesakes or policy.in_jars or result.hidden)
+        solution = self._solution_sources
+        return has_namesake or may_pass_without_code(self._assignment, solution, result.unit_tests)
+
+    def _guess(self, policy: Policy, guess: Guess) -> Iterator[Rounds[Any]]:
+        """Yield what follows the first runs, unless these will change the requests, as with data and jars."""
+        assignment = self._assignment
+        if assignment.data or (assignment.tests and assignment.jars):
+            return
+        if _STARTER not in self._programs and (starter := baseline.starter_of(assignment)):
+            yield _run_program(self._requests.configure(policy), _STARTER, starter)
+        yield from guess(policy)
+
+    def _learn_policy(self, guess: Guess) -> Generator[Step, Any, Policy]:
         """Run the programs until their results add nothing to the policy."""
         assignment = self._assignment
         policy: Policy = yield Work(lambda: create_policy(assignment, self._solution_sources))
-        self._results = yield from self._run(policy, self._programs)
+        self._results = yield from self._run(policy, self._programs, self._guess(policy, guess))
         if not assignment.tests:
             return policy
         policy = narrow_policy(policy, assignment, _get_unit_result(self._reference_results))
@@ -289,10 +316,12 @@ class Verifier:
                 return rubric
         return baseline.check_starter(rubric, self._results[_STARTER])
 
-    def _run(self, policy: Policy, programs: Mapping[str, Contents]) -> Generator[Step, Any, _Results]:
+    def _run(
+        self, policy: Policy, programs: Mapping[str, Contents], guesses: Iterable[Rounds[Any]] = ()
+    ) -> Generator[Step, Any, _Results]:
         requests = self._requests.configure(policy)
         runs = [_run_program(requests, name, contents) for name, contents in programs.items()]
-        results = yield from self._queue.run(gather(runs))
+        results = yield from self._queue.run(gather(runs), guesses)
         return dict(zip(programs, results, strict=True))
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import deque
-from collections.abc import Generator, Sequence
+from collections.abc import Generator, Iterable, Sequence
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
@@ -22,6 +22,7 @@ from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
 from cluster.api.uploads import upload_missing
 from cluster.errors import (
     RETRYABLE,
+    ClusterError,
     ConfigError,
     JobError,
     Refused,
@@ -180,6 +181,8 @@ class JobQueue:
         self._in_flight: deque[_Program] = deque()
         self._slow: deque[_Program] = deque()
         self._polls = 0
+        self._guesses: Iterable[Rounds[Any]] = ()
+        self._guessed_jobs: dict[bytes, str] = {}
 
     def add(self, grading: Rounds[Grade | None]) -> Steps:
         """Start to grade a submission. This call or a later one yields any grade, at the latest `drain`."""
@@ -187,21 +190,31 @@ class JobQueue:
         is_interactive = any(program.task.interact for program in self._waiting)
         yield from self.drain(remaining=0 if is_interactive else IN_FLIGHT_MAX - 1)
 
-    def run(self, rounds: Rounds[T]) -> Generator[Step, Any, T]:
-        """Run all rounds, and return their value."""
+    def run(self, rounds: Rounds[T], guesses: Iterable[Rounds[Any]] = ()) -> Generator[Step, Any, T]:
+        """Run all rounds, and return their value.
+
+        Args:
+            guesses: computations that will probably follow. If `rounds` needs a job, their first rounds start
+                beside it. A later task gets such a result only if its request is the same, so a wrong guess
+                costs time, and decides nothing.
+        """
         values: list[T] = []
         yield from self._advance(_Computation(rounds, values))
+        self._guesses = guesses if self._waiting else ()
         yield from self.drain()
         return values[0]
 
     def drain(self, remaining: int = 0) -> Steps:
         """Submit and poll until at most so many programs, and `IN_FLIGHT_BYTES`, are unfinished."""
+        if remaining and len(self._waiting) > len(self._in_flight) + len(self._slow):
+            yield from self._send()  # batches that double keep the cluster busy while submissions are read
         while self._exceeds(remaining):
             if self._waiting and (interact := self._waiting[0].task.interact):
                 program = self._waiting.popleft()
                 yield from self._interact(program, Interact(partial(interact, program.wanted)))
             elif self._waiting:
                 yield from self._send()
+                yield from self._send_guesses()
             if self._in_flight or self._slow:
                 yield from self._poll()
 
@@ -275,6 +288,10 @@ class JobQueue:
             if bodies and size + len(body) > BATCH_BYTES:
                 break
             self._waiting.popleft()
+            if job := self._guessed_jobs.pop(body, ""):
+                program.job = job
+                self._in_flight.append(program)
+                continue
             try:
                 yield from self._upload(program.task)
             except JobError as error:
@@ -288,6 +305,28 @@ class JobQueue:
         if batch:
             results = yield from self._post(bodies)
             yield from self._handle_admissions(batch, results)
+
+    def _send_guesses(self) -> Steps:
+        """Submit the guessed programs, and wait for none. If one is needed, its refusal will come again."""
+        if not self._guesses:
+            return
+        programs: list[_Program] = yield Work(self._take_guesses)
+        bodies = [program.body(self._label, self._kept.round) for program in programs]
+        if bodies and sum(map(len, bodies)) <= BATCH_BYTES:
+            with suppress(JobError):
+                for program in programs:
+                    yield from self._upload(program.task)
+                admissions = yield from self._post(bodies)
+                self._guessed_jobs |= {body: each.job for body, each in zip(bodies, admissions, strict=True)}
+
+    def _take_guesses(self) -> list[_Program]:
+        guesses, self._guesses = self._guesses, ()
+        programs: list[_Program] = []
+        with suppress(ClusterError):  # the assignment is not verified yet
+            for rounds in guesses:
+                outcome = self._begin_round(_Computation(rounds, values=[]), [])
+                programs += [] if isinstance(outcome, _End) else outcome
+        return programs
 
     def _handle_admissions(self, batch: Sequence[_Program], results: Sequence[Accepted]) -> Steps:
         """Note the jobs of the accepted programs, and queue those again that may be accepted later."""
