@@ -6,7 +6,8 @@ which gets a `Supply`, and ends with an `Outcome`. It has no token and no socket
 
 from __future__ import annotations
 
-from typing import Literal
+from collections.abc import Sequence
+from typing import Annotated
 
 import msgspec
 
@@ -22,6 +23,9 @@ MESSAGE_BYTES_MAX = 80 * MIB
 CPU_S = 60
 MEMORY_BYTES = 1024 * MIB
 """The reader's CPU time and address space."""
+
+RUNS_MAX = 4
+"""Programs of one check that run at once."""
 
 
 class _Message(msgspec.Struct, frozen=True, tag=True):
@@ -88,21 +92,20 @@ class NeedRuntimes(_Message, frozen=True):
     """Asks for the response to `GET /v1/runtimes`."""
 
 
-class NeedRun(_Message, frozen=True):
-    """Asks for the result of a program: the JSON of a `RunRequest`, and the uploads that it names."""
+class NeedRuns(_Message, frozen=True):
+    """Asks for the results of programs: the JSON of each `RunRequest`, and the uploads that these name."""
 
-    request: bytes
+    requests: Annotated[tuple[bytes, ...], msgspec.Meta(max_length=RUNS_MAX)]
     uploads: tuple[bytes, ...]
 
 
-Need = NeedRuntimes | NeedRun
+Need = NeedRuntimes | NeedRuns
 
 
 class Supply(msgspec.Struct, frozen=True):
-    """The JSON for a `Need`: a `Problem` if the program was refused or has failed."""
+    """The JSON for a `Need`: the `Runtimes`, or a `JobDocument` for each program."""
 
-    document: bytes
-    status: Literal["finished", "refused", "failed"] = "finished"
+    documents: Sequence[bytes]
 
 
 class Done(_Message, frozen=True):

@@ -32,7 +32,7 @@ TRIAL_SHARE = 1 / 3
 of constructors, `@BeforeAll` and further threads, to which the limit applies too."""
 
 
-def advise_time_limit(grade: Grade) -> Generator[Step, Any, list[str]]:
+def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[Step, Any, list[str]]:
     """Return lines for the teacher, given the grade of the solution or of an empty submission."""
     rubric = grade.rubric
     if rubric is None or rubric.environment is None or not (runs := count_runs(rubric)):
@@ -47,7 +47,7 @@ def advise_time_limit(grade: Grade) -> Generator[Step, Any, list[str]]:
     slowest_s = max(test.time_s for test in grade.tests)
     suggested_s = derive_limit(slowest_s)
     if suggested_s < limit_s and rubric.assignment.tests:
-        queue = JobQueue(rubric.assignment.title, InMemory())
+        queue = queue or JobQueue(rubric.assignment.title, InMemory())
         suggested_s = yield from queue.run(_verify_limit(rubric, rubric.environment, suggested_s))
     setting = offer_section("limits", rubric.assignment.settings.limits, cpu_s=suggested_s)
     if suggested_s < limit_s:

@@ -63,7 +63,13 @@ def grading_steps(
     """
     with ExitStack() as stack:
         model, found = yield from _read_arguments(assignment, submissions, stack)
-        yield from _pass_gate(_grade(model, found, kept))
+        runtimes = yield Send("GET", "/v1/runtimes", Runtimes, is_first=True)
+        yield from grade_with(JobQueue(model.title, kept or InMemory()), runtimes, model, found)
+
+
+def grade_with(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Sequence[Submission]) -> Steps:
+    """Act as `grading_steps`, but reach the cluster only through the queue."""
+    return _pass_gate(_grade(queue, runtimes, model, found))
 
 
 def _pass_gate(steps: Steps) -> Steps:
@@ -85,21 +91,18 @@ def _pass_gate(steps: Steps) -> Steps:
     yield from (withhold(grade) for grade in unproven.finish())
 
 
-def _grade(model: Assignment, found: list[Submission], kept: Kept | None) -> Steps:
-    cache = kept or InMemory()
-    queue = JobQueue(model.title, cache)
-    runtimes = yield Send("GET", "/v1/runtimes", Runtimes, is_first=True)
+def _grade(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Sequence[Submission]) -> Steps:
     model, environment = yield Work(lambda: _prepare(model, runtimes))
     if model.problem:
         try:
             yield from judging_steps(queue, model, model.problem, environment, runtimes, found)
         except ConfigError:
-            yield Work(cache.finish)
+            yield Work(queue.kept.finish)
             raise
     else:
-        environment = yield from probe_junit(environment, cache)
-        yield from _verify_and_grade(queue, cache, model, environment, runtimes, submissions=found)
-    yield Work(cache.finish)
+        environment = yield from probe_junit(environment, queue)
+        yield from _verify_and_grade(queue, model, environment, runtimes, found)
+    yield Work(queue.kept.finish)
 
 
 def _prepare(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:
@@ -137,11 +140,9 @@ def _read_arguments(
 
 def _verify_and_grade(
     queue: JobQueue,
-    cache: Kept,
     assignment: Assignment,
     environment: Environment,
     runtimes: Runtimes,
-    *,
     submissions: Sequence[Submission],
 ) -> Steps:
     def check(rounds: Rounds[T]) -> Generator[Step, Any, T]:
@@ -172,7 +173,7 @@ def _verify_and_grade(
         rubric = yield from check(verify_parts(rubric, environment))
         rubric = yield from queue.run(verify_visible_part(rubric, requests))
     except (ConfigError, Unfinished):
-        yield Work(cache.finish)  # otherwise the next run would find the same jobs
+        yield Work(queue.kept.finish)  # otherwise the next run would find the same jobs
         raise
     requests = yield Work(lambda: requests.for_submissions(rubric))
     rubric = attrs.evolve(rubric, environment=environment, limits=requests.list_limits(runtimes.limits))

@@ -19,7 +19,6 @@ from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.requests import Requests
-from cluster.teaching.scoring.tasks.result_cache import Kept
 from cluster.wire.runtimes import parse_version
 
 _JUPITER = "org.junit.jupiter"
@@ -75,22 +74,22 @@ def _declare_junit(assignment: Assignment, version: str) -> Declarations:
     return Declarations(tuple(wanted), managed=(bom,))
 
 
-def probe_junit(environment: Environment, cache: Kept) -> Generator[Step, Any, Environment]:
+def probe_junit(environment: Environment, queue: JobQueue) -> Generator[Step, Any, Environment]:
     """Drop the project's own JUnit if the cluster can't run a trivial test with it."""
     unit = environment.unit
-    if unit.junit_jars and (error := (yield from _probe(environment, cache))):
+    if unit.junit_jars and (error := (yield from _probe(environment, queue))):
         unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
     return attrs.evolve(environment, unit=unit)
 
 
-def _probe(environment: Environment, cache: Kept) -> Generator[Step, Any, str]:
+def _probe(environment: Environment, queue: JobQueue) -> Generator[Step, Any, str]:
     """Return why a trivial test does not pass with the project's JUnit; empty if it does."""
     unit = UnitOptions(junit_jars=environment.unit.junit_jars)
     test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST, "")
     requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
     tasks, _notes = requests.tasks(Contents({"Probe.java": "class Probe { }"}, {}, ()))
     try:
-        (result,) = yield from JobQueue("probe", cache).run(requests.run(tasks))
+        (result,) = yield from queue.run(requests.run(tasks))
     except (ConfigError, JobError) as error:
         return str(error)
     if result.verdict == Verdict.OK:

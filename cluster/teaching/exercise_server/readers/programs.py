@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping
-from functools import partial
+from collections.abc import Callable, Mapping
+from typing import TypeVar
 
 import attrs
 import msgspec
 
-from cluster.api.reader_messages import Need, NeedRun, Supply
-from cluster.api.schemas import Problem, RunRequest
+from twisted.internet.defer import Deferred, FirstError, gatherResults
+
+from cluster.api.reader_messages import Need, NeedRuntimes, Supply
+from cluster.api.schemas import JobDocument, Problem, ProgramResult, RunRequest
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens import qualify_tenant
-from cluster.gateway.core_bridge import JobResponse, SubmitOptions
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import RETRY_FULL_S
 from cluster.gateway.parsing.run_request import decode_json
 from cluster.gateway.problems import HttpProblem, problem_document
@@ -23,12 +25,14 @@ from cluster.gateway.routes.runtimes import runtimes_of
 from cluster.teaching.exercise_server.service.runner import Runner
 from cluster.wire.jobs import Refusal, RefusalReason
 
+T = TypeVar("T")
+
 _BACKLOG = "checks"
 
 
 @attrs.frozen
 class CheckPrograms:
-    """A check takes one slot at a time, from a queue in which no student's program waits."""
+    """A check takes up to `RUNS_MAX` slots, from a queue in which no student's program waits."""
 
     _context: RouteContext
     _runner: Runner
@@ -40,22 +44,30 @@ class CheckPrograms:
         Raises:
             Unavailable: the cluster takes no programs now.
         """
-        if isinstance(need, NeedRun):
-            return await self._run(need)
-        known = self._context
-        runtimes = runtimes_of(known.node.view(), known.settings, known.limits, known.limits_max)
-        return Supply(msgspec.json.encode(runtimes))
+        context = self._context
+        if isinstance(need, NeedRuntimes):
+            runtimes = runtimes_of(context.node.view(), context.settings, context.limits, context.limits_max)
+            return Supply([msgspec.json.encode(runtimes)])
+        weight = sum(map(len, (*need.requests, *need.uploads)))
+        uploads = await self._offload(
+            weight, lambda: {hashlib.sha256(each).hexdigest(): each for each in need.uploads}
+        )
+        runs = [Deferred.fromCoroutine(self._run(each, uploads, weight)) for each in need.requests]
+        try:
+            return Supply(await gatherResults(runs, consumeErrors=True))
+        except FirstError as error:
+            for run in runs:
+                run.cancel()
+            error.subFailure.raiseException()
 
-    async def _run(self, need: NeedRun) -> Supply:
+    async def _run(self, encoded: bytes, uploads: Mapping[str, bytes], weight: int) -> bytes:
         context = self._context
         tenant = self._options.tenant
-        offload = partial(context.jobs.offloader.run, is_background=True)
-        weight = len(need.request) + sum(map(len, need.uploads))
         try:
-            request, uploads = await offload(weight, tenant, lambda: _decode(need))
+            request = await self._offload(weight, lambda: decode_json(encoded, RunRequest))
             program = await self._runner.prepare(tenant, weight, request, uploads)
         except HttpProblem as problem:
-            return Supply(msgspec.json.encode(problem_document(problem)), "refused")
+            return _encode(problem_document(problem))
         share = context.access.charge(tenant)
         options = attrs.evolve(
             self._options, tenant=qualify_tenant(tenant), share=share, backlog=_BACKLOG, shards_max=1
@@ -64,17 +76,13 @@ class CheckPrograms:
         outcome = response.result
         if isinstance(outcome, Refusal) and outcome.reason is not RefusalReason.UNSUPPORTED:
             raise Unavailable(outcome.message, max(outcome.retry_after_s, RETRY_FULL_S))
-        return await offload(weigh_response(response), tenant, lambda: _encode(response))
+        return await self._offload(weigh_response(response), lambda: _encode(result_of(response)))
+
+    async def _offload(self, weight: int, work: Callable[[], T]) -> T:
+        return await self._context.jobs.offloader.run(weight, self._options.tenant, work, is_background=True)
 
 
-def _decode(need: NeedRun) -> tuple[RunRequest, Mapping[str, bytes]]:
-    uploads = {hashlib.sha256(each).hexdigest(): each for each in need.uploads}
-    return decode_json(need.request, RunRequest), uploads
-
-
-def _encode(response: JobResponse) -> Supply:
-    result = result_of(response)
-    document = msgspec.json.encode(result)
-    if isinstance(response.result, Refusal):
-        return Supply(document, "refused")
-    return Supply(document, "failed" if isinstance(result, Problem) else "finished")
+def _encode(end: ProgramResult | Problem) -> bytes:
+    if isinstance(end, Problem):
+        return msgspec.json.encode(JobDocument(job=end.job, status="failed", age_s=0, problem=end))
+    return msgspec.json.encode(JobDocument(job=end.job, status="finished", age_s=0, result=end))

@@ -4,19 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
+from http import HTTPStatus
 from typing import Any, NamedTuple
 
 import attrs
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from cluster.api.schemas import RunRequest
+from cluster.api.steps import Work
 from cluster.teaching.scoring.contest.grader import ContestGrader
 from cluster.teaching.scoring.contest.tasks import Tasks
 from cluster.teaching.scoring.files.contents import is_valid_path
 from cluster.teaching.scoring.files.trees import is_archive, is_other_archive
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.model.verdict import LOST, Verdict
+from cluster.teaching.scoring.model.verdict import LOST
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import ungraded
@@ -30,6 +33,7 @@ from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.task import NAME_MAX, Task, TaskKind
+from cluster.teaching.scoring.tasks.task_results import store_result
 from cluster.wire.jobs import TimedOutTest
 
 
@@ -59,10 +63,12 @@ class Run:
     programs: Sequence[GradingProgram]
 
 
-class _DirectQueue(JobQueue):
-    """Yields `Run` in place of requests to a gateway."""
+class DirectQueue(JobQueue):
+    """Yields `Run` in place of requests to a gateway. An exercise's attempts and a reader's checks use it."""
 
-    def __init__(self, kept: Kept, disclose: Callable[[Task, TimedOutTest], str | None]) -> None:
+    def __init__(
+        self, kept: Kept, disclose: Callable[[Task, TimedOutTest], str | None] = lambda _task, _timeout: None
+    ) -> None:
         super().__init__("", kept)
         self._disclose = disclose
 
@@ -73,21 +79,22 @@ class _DirectQueue(JobQueue):
         """Run all waiting programs, and those that follow from their results."""
         while self._waiting and not remaining:
             programs = [self._waiting.popleft() for _each in range(len(self._waiting))]
-            step: Any = Run([self._describe(each.task, each.wanted) for each in programs])
+            guessed = (yield Work(self._take_guesses)) if self._guesses else []
+            step: Any = Run([self._describe(each.task, each.wanted) for each in (*programs, *guessed)])
             results: Sequence[ProgramOutcome | JobFailure] = yield step
-            for program, result in zip(programs, results, strict=True):
-                if isinstance(result, JobFailure) and result.result:  # it expired after some tests
+            for program, result in zip(guessed, results[len(programs) :], strict=True):
+                if isinstance(result, ProgramOutcome) and not result.unfinished:
+                    yield Work(partial(store_result, program.task, program.wanted, result, self.kept))
+            for program, result in zip(programs, results, strict=False):
+                if isinstance(result, ProgramOutcome):
+                    yield from self._handle_end(program, result)
+                elif result.result or result.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
                     program.record(result.result)
-                    # Without a result, the attempt is graded anew, which gives each test a second try.
+                    # Without a result, an attempt is graded anew, which gives each test a second try.
                     part = result.result if program.task.accepts_partial or program.has_timed_out else None
-                    yield from self._handle_failure(program, JobFailure(result.detail, result=part))
-                elif isinstance(result, JobFailure):
-                    yield from self._handle_result(program, ProgramOutcome(Verdict.REFUSED, result.detail))
-                elif result.unfinished:
-                    program.record(result)
-                    yield from self._handle_failure(program, JobFailure(result.unfinished))
+                    yield from self._handle_failure(program, replace(result, result=part))
                 else:
-                    yield from self._handle_result(program, result)
+                    yield from self._handle_rejection(program, result, is_final=True)
 
 
 class Grader:
@@ -120,7 +127,7 @@ class Grader:
         submission = Submission(Student(""), tree)
         rubric = self._rubric
         kept = InMemory()
-        queue = _DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
+        queue = DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
         if is_correctable and self._finder:
             uses = yield from queue.run(self._finder.find(submission, kept))
             if doubts := doubt_forbidden(rubric.assignment, uses):

@@ -172,7 +172,7 @@ class JobQueue:
     """Submits tasks, polls their jobs and caches the results."""
 
     def __init__(self, label: str, kept: Kept) -> None:
-        self._kept = kept
+        self.kept = kept
         self._label = label[:LABEL_MAX]
         self._uploaded: set[str] = set()
         self._created: set[str] = set()
@@ -256,7 +256,7 @@ class JobQueue:
         owner.results = [None] * len(tasks)
         programs = []
         for number, task in enumerate(tasks):
-            known = look_up_result(task, self._kept, fresh={})
+            known = look_up_result(task, self.kept, fresh={})
             if isinstance(known, ProgramOutcome):
                 owner.results[number] = known
             else:
@@ -284,7 +284,7 @@ class JobQueue:
         size = 0
         while self._waiting and len(batch) < self._batch_max:
             program = self._waiting[0]
-            body = program.body(self._label, self._kept.round)
+            body = program.body(self._label, self.kept.round)
             if bodies and size + len(body) > BATCH_BYTES:
                 break
             self._waiting.popleft()
@@ -311,7 +311,7 @@ class JobQueue:
         if not self._guesses:
             return
         programs: list[_Program] = yield Work(self._take_guesses)
-        bodies = [program.body(self._label, self._kept.round) for program in programs]
+        bodies = [program.body(self._label, self.kept.round) for program in programs]
         if bodies and sum(map(len, bodies)) <= BATCH_BYTES:
             with suppress(JobError):
                 for program in programs:
@@ -365,8 +365,10 @@ class JobQueue:
                 results = [*results, *single]
         return results
 
-    def _handle_rejection(self, program: _Program, problem: JobFailure) -> Steps:
+    def _handle_rejection(self, program: _Program, problem: JobFailure, *, is_final: bool = False) -> Steps:
         """Retry a program with another key or with its uploads; give up where that does not help."""
+        if is_final:
+            program.tries = ATTEMPTS_MAX
         _check_assignment(program, problem)
         program.tries += 1
         may_lack_upload = problem.status == HTTPStatus.UNPROCESSABLE_ENTITY and bool(program.task.uploads)
@@ -410,17 +412,21 @@ class JobQueue:
                 program, JobFailure("the gateway does not know this job any more")
             )
             return
-        result = job.result
-        if result is not None and result.unfinished:
-            program.record(result)
-            yield from self._handle_failure(program, JobFailure(result.unfinished))
-        elif result is not None:
-            yield from self._handle_result(program, result)
+        if job.result is not None:
+            yield from self._handle_end(program, job.result)
         elif job.problem is not None:
             program.record(job.problem.result)
             yield from self._handle_failure(program, job.problem)
         else:
             self._slow.append(program)
+
+    def _handle_end(self, program: _Program, result: ProgramOutcome) -> Steps:
+        """Take the result of a job that has ended, unless the cluster has left it incomplete."""
+        if result.unfinished:
+            program.record(result)
+            yield from self._handle_failure(program, JobFailure(result.unfinished))
+        else:
+            yield from self._handle_result(program, result)
 
     def _handle_failure(self, program: _Program, problem: JobFailure) -> Steps:
         """Retry a program that the cluster did not finish; after the last attempt, use its partial result."""
@@ -441,7 +447,7 @@ class JobQueue:
     def _handle_result(self, program: _Program, result: ProgramOutcome) -> Steps:
         """Store a result, and yield the grade if it was the last one."""
         result = keep_failures(program.earlier, result)
-        store = partial(store_result, program.task, program.wanted, result, self._kept)
+        store = partial(store_result, program.task, program.wanted, result, self.kept)
         program.owner.results[program.number] = yield Work(store)
         yield from self._advance(program.owner)
 

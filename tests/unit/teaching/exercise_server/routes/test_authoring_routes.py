@@ -107,7 +107,7 @@ def test_reader_that_exceeds_a_limit_gives_a_message_and_frees_its_turn(silent):
 def test_program_of_a_check_is_the_tenants_and_has_a_queue_of_its_own(silent):
     silent.send("POST", api.PUBLICATIONS, "ann", describe())
     request = json.dumps({"source": "class A { }"}).encode()
-    silent.started[0].protocol.outReceived(messages.encode_message(messages.NeedRun(request, ())))
+    silent.started[0].protocol.outReceived(messages.encode_message(messages.NeedRuns((request,), ())))
     (arrived,) = silent.list_waiting()
     assert (arrived.owner, arrived.tenant != "ann") == ("ann", True)
 
