@@ -65,3 +65,27 @@ def test_a_namesake_in_another_module_is_no_changed_test(url, tmp_path, own, cha
     }
     grades = {grade.name: grade for grade in Client(url).grade(task, made(tmp_path / "class", **files))}
     assert grades["ann"].changed_tests == changed
+
+
+def test_submissions_start_beside_the_baseline_and_no_job_runs_twice(url, gateway, tmp_path, monkeypatch):
+    tests = TEST.replace("void pays() { }", "void pays() { new Bank(); } @Test void owes() { new Bank(); }")
+    assert tests != TEST
+    full = "class Bank { void pays() { } void owes() { } }"
+    files = {"BankTest.java": tests, "solution/Bank.java": full, "assignment.yml": "hidden: [owes]"}
+    students = {f"{name}/Bank.java": f"{full} // {name}" for name in ("ann", "bo")}
+    answer = gateway.answer
+    methods = []
+
+    def record(method, path, token, body):
+        status, document = answer(method, path, token, body)
+        if path.startswith("/v1/jobs"):
+            methods.append(method)
+        if method == "GET" and "result" in document:
+            document["result"]["compilation"] = {}
+        return status, document
+
+    monkeypatch.setattr(gateway, "answer", record)
+    grades = Client(url).grade(made(tmp_path / "task", **files), made(tmp_path / "class", **students))
+    assert points(grades) == {"ann": 2, "bo": 2}
+    assert methods == ["POST"] * 2 + ["GET"] * 4
+    assert gateway.ran == {"pays": 4, "owes": 3}, "only the solution's visible tests run alone"
