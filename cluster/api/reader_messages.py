@@ -24,6 +24,9 @@ CPU_S = 60
 MEMORY_BYTES = 1024 * MIB
 """The reader's CPU time and address space."""
 
+PRELOAD = "--preload"
+"""The option with which a reader imports the code of a check before it gets its task."""
+
 RUNS_MAX = 4
 """Programs of one check that run at once."""
 

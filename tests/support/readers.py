@@ -13,6 +13,7 @@ class SilentProcess:
 
     def __init__(self, protocol, _program, command, env):
         self.protocol, self.directory, self.environment = protocol, command[-1], env
+        self.command = command
         self.has_ended = False
         protocol.makeConnection(self)
 
@@ -34,10 +35,13 @@ class BlockingProcess(SilentProcess):
 
     def __init__(self, protocol, program, command, env):
         super().__init__(protocol, program, command, env)
-        self._process = subprocess.Popen(command, env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        self.pid = self._process.pid
+        self._process = None
 
     def write(self, data):
+        if self._process is None:  # only now, so that a test need not end a reader that waits for a task
+            pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+            self._process = subprocess.Popen(self.command, env=self.environment, **pipes)
+            self.pid = self._process.pid
         self._process.stdin.write(data)
         self._process.stdin.flush()
         if length := self._process.stdout.read(LENGTH_BYTES):
@@ -46,8 +50,9 @@ class BlockingProcess(SilentProcess):
             self.end(ProcessDone(0))
 
     def end(self, reason):
-        with self._process:
-            self._process.kill()
+        if self._process:
+            with self._process:
+                self._process.kill()
         super().end(reason)
 
 

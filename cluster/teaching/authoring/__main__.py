@@ -1,8 +1,10 @@
-"""A reader: `python -m cluster.teaching.authoring VERSION DIRECTORY`; see `api.reader_messages`."""
+"""A reader: `python -m cluster.teaching.authoring VERSION [OPTION] DIRECTORY`; see `api.reader_messages`."""
 
 from __future__ import annotations
 
 import errno
+import gc
+import importlib
 import os
 import resource
 import shutil
@@ -105,12 +107,15 @@ def _explain(error: Exception) -> messages.Outcome:
     return messages.Crash(f"{type(error).__name__} in {Path(frame.filename).name}:{frame.lineno}")
 
 
-def main(version: str, directory: Path) -> None:
+def main(version: str, directory: Path, *, preload: bool) -> None:
     """Perform one task in a private directory, which is emptied even if the gateway has died."""
     limit_resources()
     directory = directory.resolve()
     tempfile.tempdir = str(directory)
     channel = Channel(sys.stdin.buffer, sys.stdout.buffer)
+    if preload and version == __version__:
+        importlib.import_module("cluster.teaching.authoring.checks")
+        gc.freeze()
     try:
         outcome: messages.Outcome = (
             conclude(channel, directory)
@@ -123,4 +128,4 @@ def main(version: str, directory: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], Path(sys.argv[2]))
+    main(sys.argv[1], Path(sys.argv[-1]), preload=messages.PRELOAD in sys.argv)

@@ -36,6 +36,8 @@ TASKS_MAX = 16
 """Tasks of one pool that run or wait. One tenant may have half of them."""
 WALL_S = 300
 """Time of a task, with its wait for a reader."""
+SPARE_S = 1800
+"""Time after which a reader that waits for a check ends, and frees its memory."""
 
 Supplier = Callable[[messages.Need], Awaitable[messages.Supply]]
 
@@ -55,6 +57,7 @@ class Readers:
         self._turns = FairSemaphore(lambda: PROCESSES_MAX)
         self._running: list[Deferred[bytes]] = []
         self._is_stopped = False
+        self._spare: ReaderProcess | None = None
         self._state = context.state_directory
         # Other gateways of this host may share the temporary directory.
         self._prefix = f"javacluster-reader-{hashlib.sha256(bytes(self._state or Path())).hexdigest()[:16]}-"
@@ -67,6 +70,7 @@ class Readers:
     def stop(self) -> None:
         """Refuse all tasks, and leave no directory. The newest go first, so that none gets a turn."""
         self._is_stopped = True
+        self._end_spare()
         for running in self._running[::-1]:
             running.cancel()
         self.start()
@@ -98,27 +102,46 @@ class Readers:
                 self._running.remove(running)
         return await self._offload(len(result), tenant, lambda: msgspec.msgpack.decode(result, type=kind))
 
+    def prepare_check(self) -> None:
+        """Start a reader that imports the code of a check, and then waits for the next task."""
+        if self._spare is None and not self._is_stopped:
+            with suppress(Unavailable):  # the task will try again
+                spare = self._spare = self._spawn(messages.PRELOAD)
+                timer = self._reactor.callLater(SPARE_S, lambda: spare is self._spare and self._end_spare())
+                spare.ended.addCallback(lambda _ended: timer.active() and timer.cancel())
+
+    def _end_spare(self) -> None:
+        spare, self._spare = self._spare, None
+        if spare:
+            spare.kill()
+
     async def _take_turn(self, tenant: str, task: messages.Task, supply: Supplier | None) -> bytes:
         await self._turns.acquire(tenant, 1)
-        process = ReaderProcess()
-        directory = ""
+        spare, self._spare = self._spare, None
         try:
-            directory = tempfile.mkdtemp(prefix=self._prefix)
-            process.start(self._reactor, directory)
-        except OSError as error:
-            self._clean_up(directory)
-            raise Unavailable(f"the gateway can't start a reader: {error.strerror}", RETRY_S) from error
-        process.ended.addCallback(lambda _ended: self._clean_up(directory))
+            process = spare if spare and not spare.ended.called else self._spawn()
+        except Unavailable:
+            self._turns.release()
+            raise
+        process.ended.addCallback(lambda _ended: self._turns.release())
         try:
             return await self._converse(tenant, process, task, supply)
         finally:
             process.kill()
+            if isinstance(task, messages.CheckFolder):  # a teacher corrects the folder, and checks it again
+                self._reactor.callLater(0, self.prepare_check)
 
-    def _clean_up(self, directory: str) -> None:
-        """Delete what a killed reader has left, and start the next."""
-        with suppress(RuntimeError):  # the host has no thread left, and the next start deletes it
-            threading.Thread(target=shutil.rmtree, args=(directory, True), name="reader-cleanup").start()
-        self._turns.release()
+    def _spawn(self, *options: str) -> ReaderProcess:
+        process = ReaderProcess()
+        directory = ""
+        try:
+            directory = tempfile.mkdtemp(prefix=self._prefix)
+            process.start(self._reactor, *options, directory)
+        except OSError as error:
+            _clean_up(directory)
+            raise Unavailable(f"the gateway can't start a reader: {error.strerror}", RETRY_S) from error
+        process.ended.addCallback(lambda _ended: _clean_up(directory))
+        return process
 
     async def _converse(
         self, tenant: str, process: ReaderProcess, task: messages.Task, supply: Supplier | None
@@ -152,6 +175,12 @@ class Readers:
         return HttpProblem(
             HTTPStatus.INTERNAL_SERVER_ERROR, "reading this failed: the gateway's log says why"
         )
+
+
+def _clean_up(directory: str) -> None:
+    """Delete what a killed reader has left."""
+    with suppress(RuntimeError):  # the host has no thread left, and the next start deletes it
+        threading.Thread(target=shutil.rmtree, args=(directory, True), name="reader-cleanup").start()
 
 
 def _decode(payload: bytes) -> messages.Need | messages.Outcome:

@@ -34,13 +34,13 @@ class ReaderProcess(ProcessProtocol):
         self.ended: Deferred[None] = Deferred()
         self.was_killed = False
 
-    def start(self, reactor: Any, directory: str) -> None:
+    def start(self, reactor: Any, *arguments: str) -> None:
         """Start the process, without the gateway's environment.
 
         Raises:
             OSError: the host starts no process now.
         """
-        command = [sys.executable, "-P", "-X", "utf8", "-m", _MODULE, __version__, directory]
+        command = [sys.executable, "-P", "-X", "utf8", "-m", _MODULE, __version__, *arguments]
         environment = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
         environment |= {name: os.environ[name] for name in ("LD_LIBRARY_PATH",) if name in os.environ}
         reactor.spawnProcess(self, command[0], command, env=environment)

@@ -91,6 +91,7 @@ class AuthoringRoutes:
         else:
             raise invalid("$.template", f"must be one of {', '.join(KINDS)}")
         opened = await self._readers.perform(teacher.tenant, task, api.OpenedFolder)
+        self.checkers.prepare_check()
         return await self._context.offload(request, MIB, partial(line_reply, opened))
 
     @route("POST", api.SETTINGS, "changeSettings", api.SettingsText, api.SettingsChange)

@@ -20,7 +20,7 @@ from cluster.api import authoring as api
 from cluster.api import reader_messages as messages
 from cluster.errors import EnvironmentFault
 from cluster.teaching.authoring.__main__ import _explain
-from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, TASKS_MAX, WALL_S, Readers
+from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, SPARE_S, TASKS_MAX, WALL_S, Readers
 from cluster.teaching.scoring.published.version import encode_version
 from tests.support.deferreds import assert_no_result
 from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
@@ -101,7 +101,24 @@ def test_reader_that_exceeds_a_limit_gives_a_message_and_frees_its_turn(silent):
     sent = [silent.send("POST", api.PUBLICATIONS, "ann", describe()) for _ in range(PROCESSES_MAX + 1)]
     silent.started[0].end(ProcessTerminated(signal=9))
     status, problem = silent.read(sent[0])
-    assert (status, "CPU time" in problem["detail"], len(silent.started)) == (422, True, PROCESSES_MAX + 1)
+    working = [each for each in silent.started if messages.PRELOAD not in each.command]
+    assert (status, "CPU time" in problem["detail"], len(working)) == (422, True, PROCESSES_MAX + 1)
+
+
+def test_reader_waits_for_the_next_check_until_it_is_idle_for_long(silent):
+    def check():
+        sent = silent.send("POST", api.PUBLICATIONS, "ann", describe())
+        silent.started[-1].protocol.outReceived(messages.encode_message(messages.InputFault("no tests")))
+        assert silent.read(sent)[0] == 422
+        silent.gateway.clock.advance(0)
+
+    check()
+    check()
+    assert [messages.PRELOAD in each.command for each in silent.started] == [False, True, True]
+    assert [each.has_ended for each in silent.started] == [True, True, False]
+    silent.gateway.clock.advance(SPARE_S)
+    wait_for_cleanup()
+    assert not any(Path(each.directory).exists() or not each.has_ended for each in silent.started)
 
 
 def test_program_of_a_check_is_the_tenants_and_has_a_queue_of_its_own(silent):
@@ -181,6 +198,7 @@ def test_path_outside_shows_nothing_of_the_gateway_not_even_what_exists(world, t
     (tmp_path / "host/pom.xml").write_text(POM % f"<dependencies>{LIBRARY % SECRET}</dependencies>")
     assert check() == without
     assert str(tmp_path) not in str(without)
+    world.gateway.clock.pump([0, SPARE_S])
     wait_for_cleanup()
     assert [each.name for each in tmp_path.iterdir()] == ["host"]
     assert (without[0], "outside" in without[1]) == (422, True)
