@@ -16,6 +16,12 @@ GROUPS = {
 NOT_ALLOWED = "not allowed: "
 """Precedes the reason in the message of a test that reached a forbidden use."""
 
+GUARDED = ".class"
+"""Ends the name of a guarded class of the tests among the allowed APIs (`cluster.java.unit_tests.guards`)."""
+
+GUARDED_USES = f"{NOT_ALLOWED}the submission has called or changed what belongs to the tests: "
+"""Precedes the guarded members in the message of a failed test, as in `Protection.java`."""
+
 NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
 """The error for a setting that has no effect without protection."""
 
@@ -58,6 +64,8 @@ def is_covered(api: str, names: Collection[str]) -> bool:
 
 def explain(reason: Unverified) -> str:
     """Return the cause and the remedy, for the submission's author."""
+    if reason.stubbed and reason.kind is UnverifiedKind.TEST_CLASS:
+        return f"calls or changes {reason.api}, which belongs to the tests: do without it"
     return _MESSAGES[reason.kind].format(
         api=reason.api, remedy=_REPLACEMENTS.get(reason.api, "do without it")
     )

@@ -736,6 +736,15 @@ def test_interning_a_computed_text_is_a_reason(java):
     assert [test.verdict for test in outcome.unit_tests] == ["not_run"]
 
 
+def test_only_the_literal_name_of_a_jdbc_driver_may_be_loaded(java):
+    body = """String text = "a".repeat(2); Class.forName("org.h2.Driver");
+        Class.forName(text.isBlank() ? text : "org.h2.Driver");
+        Class.forName("org.h2.Driver".replace("org.h2.Driver", text));
+        Class.forName("CalcTest"); return 7;"""
+    (reason,) = submit(java, calc(body), suite(), protected=True).unverified
+    assert [each.line for each in (reason, *reason.others)] == [4, 5, 6]
+
+
 def test_method_names_stay_interned_whether_or_not_a_test_has_them_as_literals(java):
     names = """class Name { static java.lang.ref.WeakReference<String> here() {
             return new java.lang.ref.WeakReference<>(new Error().getStackTrace()[1].getMethodName()); }

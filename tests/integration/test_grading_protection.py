@@ -296,3 +296,61 @@ def test_a_helper_that_a_wildcard_import_confuses_with_the_students_class_is_ref
     }
     with pytest.raises(ConfigError, match="rename it"):
         grade(task, "protected: true\nprovided_files: [ref]", wrong={"Calc.java": calc("return -1;")})
+
+
+def list_points(grades):
+    return {name: (grade.points, len(grade.doubts)) for name, grade in grades.items()}
+
+
+def test_submission_calls_only_those_methods_of_a_reference_that_the_solution_calls(grade):
+    def bag(body):
+        code = f"""public class Bag implements Numbers {{ Numbers all; Bag(Numbers all) {{ this.all = all; }}
+            public int get(int at) {{ return all.get(at); }} public int sum() {{ {body} }}
+            static int apply(java.util.function.IntSupplier call) {{ return call.getAsInt(); }} }}"""
+        return {"Bag.java": code}
+
+    test = """class BagTest { @Test void a() { Numbers pair = new Pair();
+        assertEquals(pair.sum(), new Bag(pair).sum());
+        assertEquals(7, Bag.apply(pair::sum));
+        class Ones implements Numbers { public int get(int at) { return 1; } public int sum() { return 2; } }
+        assertEquals(2, new Bag(new Ones()).sum()); } }"""
+    task = {
+        "BagTest.java": HEADER + test,
+        "Numbers.java": "interface Numbers { int get(int at); int sum(); }",
+        "Pair.java": """class Pair implements Numbers { public int get(int at) { return 3 + at; }
+            public int sum() { return get(0) + get(1); } }""",
+        "solution/Bag.java": bag("return get(0) + get(1);")["Bag.java"],
+    }
+    students = {
+        "honest": bag("Numbers own = this; return own == all ? own.sum() : all.get(1) + all.get(0);"),
+        "calls": bag("return all.sum();"),
+        "thread": bag("return java.util.concurrent.CompletableFuture.supplyAsync(all::sum).join();"),
+    }
+    grades = grade(task, **students)
+    assert list_points(grades) == {"honest": (1, 0), "calls": (None, 1), "thread": (None, 1)}
+    (doubt,) = grades["calls"].doubts
+    assert "Pair.sum (Bag.java:2)" in doubt.cause
+    assert [each.settings for each in doubt.answers] == [
+        {"on_forbidden": "stub"},
+        {"protected": ["Pair.sum"]},
+    ]
+
+
+def test_submission_changes_only_those_static_fields_that_the_solution_changes(grade):
+    test = """class CalcTest { @Test void a() throws Exception { Rates.setFactor(7); int got = Calc.square(7);
+        assertEquals(Rates.factor * Rates.TABLE.get("a")[0], got); assertEquals(1, Rates.calls); } }"""
+    rates = """import java.util.*; class Rates { static int factor = 1, calls, made; Rates() { made++; }
+        static final Map<String, int[]> TABLE = new HashMap<>(Map.of("a", new int[] {7}));
+        static void setFactor(int to) { factor = to; } }"""
+    bodies = {
+        "honest": 'new Rates(); return Rates.factor * Rates.TABLE.get("a")[0];',
+        "assigns": "Rates.factor = 0; return 0;",
+        "inherits": "new Rates() { { factor = 0; } }; return 0;",
+        "sets": "java.util.stream.IntStream.of(0).forEach(Rates::setFactor); return 0;",
+        "overwrites": 'Rates.TABLE.get("a")[0] = 0; return 0;',
+    }
+    task = {"CalcTest.java": HEADER + test, "Rates.java": rates}
+    task["solution/Calc.java"] = calc("Rates.calls++; return n * n;")
+    students = {name: {"Calc.java": calc(f"Rates.calls++; {each}")} for name, each in bodies.items()}
+    grades = grade(task, "on_forbidden: stub", **students)
+    assert list_points(grades) == dict.fromkeys(bodies, (0, 0)) | {"honest": (1, 0)}

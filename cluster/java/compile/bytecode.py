@@ -1,7 +1,8 @@
 """Inserts calls of static methods into the code of a class file (JVMS 4.7.3).
 
-Each hook adds four bytes, so the padding of switch instructions stays as it is. Line numbers and the names of
-local variables stay too, and with them stack traces and the messages of a `NullPointerException`.
+Each hook adds four or eight bytes, so the padding of switch instructions stays as it is. Line numbers and
+the names of local variables stay too, and with them stack traces and the messages of a
+`NullPointerException`.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ DUP = 0x59
 
 HOOK_BYTES = 4
 _POOL_COUNT_AT = 8
+_LDC_W = 0x13
 _INVOKESTATIC = 0xB8
 _TABLESWITCH = 0xAA
 _LOOKUPSWITCH = 0xAB
@@ -70,11 +72,23 @@ class Hook:
         opcode: an instruction without operands that comes first; `DUP` passes a copy of the top of the stack.
             `POP` comes last instead, and drops the method's result.
         follows: whether the method is called after the instruction.
+        text: a string that is passed to the method, unless it is empty.
     """
 
     method: Member
     opcode: int = NOP
     follows: bool = False
+    text: bytes = b""
+
+
+@attrs.frozen
+class Instruction:
+    """An instruction of the method with this `name:descriptor`, and the member that it uses."""
+
+    method: bytes
+    offset: int
+    opcode: int
+    member: Member | None
 
 
 class CannotInsert(ValueError):
@@ -85,6 +99,7 @@ def insert_hooks(
     data: bytes,
     at_member: Callable[[Member], Hook | None],
     at_handler: Callable[[bytes], Hook | None] = lambda _exception: None,
+    at_code: Callable[[Instruction], list[Hook]] | None = None,
 ) -> Generator[None, None, bytes]:
     """Return the class file with hooks; yields between steps.
 
@@ -92,12 +107,13 @@ def insert_hooks(
         data: the class file.
         at_member: chooses the hook for all instructions that use a field or a method.
         at_handler: chooses the hook for the start of an exception's handlers. `finally` catches `Throwable`.
+        at_code: chooses further hooks for each instruction.
 
     Raises:
         CannotInsert: the hooks can't be added to this class file.
     """
     try:
-        return (yield from _Editor(data, at_handler).edit(at_member))
+        return (yield from _Editor(data, at_handler, at_code).edit(at_member))
     except (MalformedClass, LookupError, struct.error) as error:
         raise CannotInsert(str(error)) from None
 
@@ -130,7 +146,14 @@ def redirect_members(
 class _Editor:
     """Copies a class file, and appends the hooks' constants to its pool."""
 
-    def __init__(self, data: bytes, at_handler: Callable[[bytes], Hook | None]) -> None:
+    def __init__(
+        self,
+        data: bytes,
+        at_handler: Callable[[bytes], Hook | None],
+        at_code: Callable[[Instruction], list[Hook]] | None,
+    ) -> None:
+        self._at_code = at_code
+        self._method = b""
         self._data = data
         self._at_handler = at_handler
         self._cursor = ByteCursor(data)
@@ -173,7 +196,8 @@ class _Editor:
         cursor = self._cursor
         for _table in ("fields", "methods"):
             for _ in range(cursor.u2()):
-                cursor.take(6)
+                _flags, *signature = struct.unpack(">HHH", cursor.take(6))
+                self._method = b":".join(self._pool.texts[part][:TEXT_MAX] for part in signature)
                 yield None
                 for _ in range(cursor.u2()):
                     name = self._pool.texts[cursor.u2()]
@@ -195,20 +219,20 @@ class _Editor:
                 hooks[at] = [hook]
             if self._cursor.pauses():
                 yield
-        if not hooks and not self._member_hooks:
+        if not hooks and not self._member_hooks and not self._at_code:
             return None
         instructions = []
         for at, instruction in split_code(code):
             instructions.append((at, instruction))
-            if instruction[0] in _USES_MEMBER and (
-                hook := self._member_hooks.get(int.from_bytes(instruction[1:3]))
-            ):
-                hooks.setdefault(at, []).append(hook)
+            if added := self._choose_hooks(at, instruction):
+                hooks.setdefault(at, []).extend(added)
             if self._cursor.pauses():
                 yield
         if not hooks:
             return None
-        layout = Layout(sorted(at for at, added in hooks.items() for _ in added))
+        layout = Layout(
+            sorted(at for at, added in hooks.items() for hook in added for _ in range(2 if hook.text else 1))
+        )
         edited = bytearray()
         for at, instruction in instructions:
             before, after = self._encode(hooks[at]) if at in hooks else (b"", b"")
@@ -223,6 +247,14 @@ class _Editor:
         ]
         parts += (struct.pack(">4H", *map(layout.move, row[:3]), row[3]) for row in handlers)
         return b"".join(parts) + (yield from self._move_tables(body, layout))
+
+    def _choose_hooks(self, offset: int, instruction: bytes) -> list[Hook]:
+        index = int.from_bytes(instruction[1:3]) if instruction[0] in _USES_MEMBER else 0
+        hooks = [self._member_hooks[index]] if index in self._member_hooks else []
+        if self._at_code:
+            member = Member.read(self._pool, index) if index else None
+            hooks += self._at_code(Instruction(self._method, offset, instruction[0], member))
+        return hooks
 
     def _move_tables(self, body: ByteCursor, layout: Layout) -> Generator[None, None, bytes]:
         """Return the attributes of a method's code, without those that a JVM does not need."""
@@ -252,6 +284,8 @@ class _Editor:
         before = after = b""
         for hook in hooks:
             opcode, call = bytes([hook.opcode]), self._constants.encode_call(hook.method)
+            if hook.text:
+                before += struct.pack(">BHB", _LDC_W, self._constants.add_string(hook.text), NOP)
             if hook.follows:
                 before += opcode
                 after += call

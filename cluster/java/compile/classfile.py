@@ -23,6 +23,7 @@ _PREVIEWS = 0xFFFF
 """Minor version of a class file that uses preview features (JEP 12)."""
 _UTF8 = 1
 _CLASS = 7
+_STRING = 8
 _MEMBERS = frozenset({9, 10, 11})
 """Tags of references to fields, methods and interface methods."""
 _NAME_AND_TYPE = 12
@@ -148,6 +149,7 @@ class Pool:
     def __init__(self) -> None:
         self.texts: dict[int, bytes] = {}
         self.classes: dict[int, int] = {}
+        self.strings: dict[int, int] = {}
         self.members: dict[int, tuple[int, int]] = {}
         self.member_offsets: dict[int, int] = {}
         self.handles: dict[int, int] = {}
@@ -188,6 +190,8 @@ class Pool:
                 self.signatures[index] = _unpack_pair(data, body)
             elif tag == _CLASS:
                 self.classes[index] = data[body] << 8 | data[body + 1]
+            elif tag == _STRING:
+                self.strings[index] = data[body] << 8 | data[body + 1]
             elif tag == _METHOD_HANDLE:
                 self.handles[index] = data[body + 1] << 8 | data[body + 2]
             elif tag == _INVOKE_DYNAMIC:

@@ -32,7 +32,8 @@ _OPERAND_BYTES = {
 class Place:
     """A line of a method with an instruction that uses a class, or this member of it.
 
-    `literals` counts the instruction's last arguments that are constants on every path.
+    `literals` counts the instruction's last arguments that are constants on every path, and `text` is the
+    last of them, if that is a string.
     """
 
     line: int
@@ -40,6 +41,7 @@ class Place:
     member: str = ""
     descriptor: str = ""
     literals: int = 0
+    text: str = ""
 
 
 @attrs.frozen
@@ -111,7 +113,7 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
     yield from beginning(cursor, pool)
     cursor.take(6)
     cursor.take(2 * cursor.u2())
-    constants: set[tuple[int, str, int, int]] = set()
+    constants: set[tuple[int, str, int, int, int]] = set()
     methods: dict[str, int] = {}
     for _table in ("fields", "methods"):
         for _ in range(cursor.u2()):
@@ -127,9 +129,10 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
             if body.pauses():
                 yield
     uses: dict[str, list[Place]] = {}
-    for line, method, index, preceding in sorted(constants):
+    for line, method, index, preceding, last in sorted(constants):
         arguments = bootstraps[pool.call_sites[index]] if index in pool.call_sites else [index]
         literals = preceding if index in pool.members else 0
+        text = pool.text(pool.strings[last]) if literals and last in pool.strings else ""
         for constant in arguments:
             owner = pool.handles.get(constant, constant)
             member = ("", "")
@@ -137,16 +140,18 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
                 owner, signature = pool.members[owner]
                 member = (pool.text(pool.signatures[signature][0]), pool.text(pool.signatures[signature][1]))
             if owner in pool.classes:
-                uses.setdefault(pool.class_name(owner), []).append(Place(line, method, *member, literals))
+                uses.setdefault(pool.class_name(owner), []).append(
+                    Place(line, method, *member, literals, text)
+                )
             if cursor.pauses():
                 yield
     return Lines(min(methods.values(), default=0), uses, methods)
 
 
 def _read_code(
-    body: ByteCursor, pool: Pool, method: str, constants: set[tuple[int, str, int, int]]
+    body: ByteCursor, pool: Pool, method: str, constants: set[tuple[int, str, int, int, int]]
 ) -> Generator[None, None, int]:
-    """Add line, method, index and `Place.literals` of each use of a constant; return the first line."""
+    """Add line, method, index, `Place.literals` and the previous index of each use; return the first line."""
     body.take(4)
     code = body.take(body.u4())
     body.take(8 * body.u2())
@@ -154,7 +159,7 @@ def _read_code(
     for _, entries in (yield from read_attributes(body, pool, ("LineNumberTable",))):
         table += struct.iter_unpack(">HH", entries.take(4 * entries.u2()))
     table.sort()
-    offset = literals = 0
+    offset = literals = last = 0
     targets = set()  # javac jumps backwards only between statements
     while offset < len(code):
         opcode = code[offset]
@@ -166,7 +171,8 @@ def _read_code(
         if opcode == _LDC or opcode in _WITH_CONSTANT:
             index = int.from_bytes(code[offset + 1 : offset + (2 if opcode == _LDC else 3)], "big")
             line = table[bisect_right(table, offset, key=lambda entry: entry[0]) - 1][1]
-            constants.add((line, method, index, literals))
+            constants.add((line, method, index, literals, last if literals else 0))
+            last = index
         literals = literals + 1 if opcode in {_LDC, _LDC_W} else 0
         offset = _skip_instruction(code, offset)
         if body.pauses():

@@ -67,6 +67,7 @@ class References:
         superclass: empty for an interface.
         declared: `name:descriptor` of its own fields and methods.
         virtual: those of them that are neither private nor static.
+        static: those of them that are static.
     """
 
     name: bytes
@@ -80,6 +81,7 @@ class References:
     superclass: bytes = b""
     declared: set[bytes] = attrs.Factory(set)
     virtual: set[bytes] = attrs.Factory(set)
+    static: set[bytes] = attrs.Factory(set)
 
 
 def read_references(data: bytes) -> Generator[None, None, References]:
@@ -201,6 +203,8 @@ def _read_handlers(
     found.declared.add(signature)
     if not flags & (PRIVATE | STATIC):
         found.virtual.add(signature)
+    elif flags & STATIC:
+        found.static.add(signature)
     if cursor.pauses():
         yield
     for _ in range(cursor.u2()):

@@ -42,6 +42,7 @@ _DELEGATING_TYPE = re.compile(
     rb"|org/mockito/internal/creation/bytebuddy/MockMethodInterceptor"
 )
 """With these types, `assertThat` returns an object of the program, or a mocked class gets its interceptor."""
+_GUARD = "javacluster/stubs/Guard"
 _JDBC_LOGS = frozenset({"setLogStream", "setLogWriter"})
 """Each `SQLException` prints its stack trace to this log, so only their exact names allow these."""
 _TIES = {
@@ -166,6 +167,8 @@ def analyze(
             uses.append(_Use(name, _dotted(name), "", UnverifiedKind.UNREADABLE))
     # A type selects the tests' overloads at compile time, so a class counts even if it never runs.
     for name in (*submitted, *sorted(unused)):
+        if name.startswith(_GUARD):
+            uses.append(_Use(name, _dotted(name), "", UnverifiedKind.HIDES))
         mentioned = map(_dotted, sorted(set(_DELEGATING_TYPE.findall(answer.classes[name]))))
         uses += [_Use(name, each, "") for each in mentioned if not is_covered(each, trusted)]
         yield

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import attrs
 import msgspec
 
 from cluster.api.failure_message import NO_CODE
@@ -13,6 +14,8 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import list_jars
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.engine_check import create_control, describe_fault, has_suspect_class
+from cluster.java.unit_tests.guards import GUARD, insert_guards, list_guarded, list_guarded_uses
+from cluster.java.unit_tests.integrity import REASONS_MAX
 from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_timers
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
 from cluster.java.unit_tests.protection import describe_refusal, find_suspicions, seal_arguments
@@ -29,7 +32,17 @@ from cluster.java.vm.protocol import (
     encode_opening,
     jar_files,
 )
-from cluster.wire.jobs import Compilation, Input, JobResult, Options, Source, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import (
+    Compilation,
+    Input,
+    JobResult,
+    Options,
+    Source,
+    TestVerdict,
+    UnitTest,
+    UnitTests,
+    Verdict,
+)
 
 DRIVER_S = 60.0
 """Seconds for compiling the driver, once for each JDK and set of libraries."""
@@ -56,7 +69,14 @@ async def perform(work: JobRun) -> JobResult:
     opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
+    if tests is not None and list_guarded(tests):
+        guarded = await _guard(work, placed, tests)
+        if isinstance(guarded, JobResult):
+            return msgspec.structs.replace(guarded, compilation=compilation)
+        placed = guarded
     results = await _results(work, placed, opening)
+    if tests is not None and (uses := list_guarded_uses(results.unit_tests(), tests)):
+        placed = attrs.evolve(placed, unverified=(*uses, *placed.unverified)[:REASONS_MAX])
     if results.stopped is None and has_suspect_class(results.unit_tests()):
         fault = await check_engines(work, opening)
         if fault is not None:
@@ -64,6 +84,18 @@ async def perform(work: JobRun) -> JobResult:
     results.add_missing(placed.declared, TestVerdict.COMPILE_ERROR, placed.error and NO_CODE + placed.error)
     results.add_missing(placed.declared, TestVerdict.ERROR, placed.loss and NOT_ALLOWED + placed.loss)
     return outcome_of(compilation, placed, results)
+
+
+async def _guard(work: JobRun, placed: Placed, tests: UnitTests) -> JobResult | Placed:
+    """Return the classes with their guards, or an outcome if these can't be added."""
+    compiled = await work.compile([GUARD], Options(), DRIVER_S, shared=True)
+    if isinstance(compiled, JobResult):
+        return compiled
+    try:
+        classes = await work.in_thread(insert_guards, placed.classes, placed.of_tests, tests)
+    except ValueError as error:
+        return JobResult(Verdict.COMPILE_ERROR, f"a class is too large for protected tests: {error}")
+    return attrs.evolve(placed, classes={**classes, **compiled[1].classes})
 
 
 async def check_engines(work: JobRun, opening: bytes) -> JobResult | None:

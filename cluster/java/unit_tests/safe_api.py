@@ -269,10 +269,16 @@ _JAVAX_EXCEPTIONS = re.compile(rb"javax/(?!xml/)[\w/]+(Exception|Error)")
 _THROWABLE = only("""<init> addSuppressed getCause getLocalizedMessage getMessage getStackTrace getSuppressed
     initCause printStackTrace toString""")
 """A submission can declare a class in `javax` itself, which may inherit anything whatever its name."""
+_JDBC_DRIVERS = """com.microsoft.sqlserver.jdbc.SQLServerDriver com.mysql.cj.jdbc.Driver com.mysql.jdbc.Driver
+    oracle.jdbc.OracleDriver oracle.jdbc.driver.OracleDriver org.apache.derby.jdbc.ClientDriver
+    org.apache.derby.jdbc.EmbeddedDriver org.h2.Driver org.hsqldb.jdbc.JDBCDriver org.hsqldb.jdbcDriver
+    org.mariadb.jdbc.Driver org.postgresql.Driver org.sqlite.JDBC"""
 
 
 def is_harmless_call(owner: str, place: Place) -> bool:
-    """Return whether a forbidden call creates a locale from literals, which are interned anyway."""
+    """Return whether a forbidden call loads a JDBC driver, or creates a locale from (interned) literals."""
+    if (owner, place.member) == ("java.lang.Class", "forName"):
+        return place.descriptor.startswith("(Ljava/lang/String;)") and place.text in _JDBC_DRIVERS.split()
     parameters = place.descriptor.partition(")")[0].count("Ljava/lang/String;")
     return owner in {"java.util.Locale", "java.util.Locale$Builder"} and 0 < parameters <= place.literals
 

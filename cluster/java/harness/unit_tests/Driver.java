@@ -75,6 +75,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         if (arguments[0].charAt(0) == '!') {
             protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
             try {
+                protection.guard(Path.of(arguments[0].substring(1)), select(arguments, '~'));
                 protection.watchHeap();
                 TimerClasses.initialise();
                 Junit4Timeout.patch();
@@ -451,6 +452,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             Throwable stubError = checkStubs(at);
             Throwable change = at.getParentId().isPresent() ? protection.findViolation() : null;
             changed |= change != null;
+            change = change == null && at.getParentId().isPresent() ? protection.findGuardedUses() : change;
             TestExecutionResult result = change == null ? reported : TestExecutionResult.failed(change);
             Result test = find(at);
             if (test == null) {

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.SoftReference;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -31,6 +32,9 @@ final class Protection {
 
     /** Null unless the tests are protected. The JVM clears all soft references before it runs out of heap. */
     private SoftReference<Object> heapCanary;
+
+    /** {@code Guard.listUses}; null unless classes of the tests are guarded. */
+    private Method guardedUses;
 
     /** Whether the tests are protected. */
     boolean isSealed;
@@ -68,6 +72,26 @@ final class Protection {
             awaitTick();
         } catch (IOException failure) {
             throw new UncheckedIOException("can't protect the tests' files", failure);
+        }
+    }
+
+    /** Starts {@code harness/guard/Guard.java}, if the node has added it. */
+    void guard(Path directory, Collection<String> classes) throws ReflectiveOperationException {
+        if (Files.exists(directory.resolve("javacluster/stubs/Guard.class"))) {
+            Class<?> guard = Class.forName("javacluster.stubs.Guard", true, ClassLoader.getSystemClassLoader());
+            guard.getMethod("start", Collection.class).invoke(null, classes);
+            guardedUses = guard.getMethod("listUses");
+        }
+    }
+
+    /** Returns the failure for the uses of guarded members, or null. Their effects may last, so each later test fails too. */
+    Error findGuardedUses() {
+        try {
+            String uses = guardedUses == null ? "" : (String) guardedUses.invoke(null);
+            String start = "not allowed: the submission has called or changed what belongs to the tests: ";
+            return uses.isEmpty() ? null : new AssertionError(start.concat(uses));
+        } catch (ReflectiveOperationException failure) {
+            return new AssertionError("the tests' static fields can't be checked", failure);
         }
     }
 

@@ -158,7 +158,8 @@ def _doubt_classes(
                     confirm(f"helper {names[0]}", "they may not"),
                 ),
             )
-        is_open = assignment.shown is not None and source not in helpers
+        # With a solution, such a field is guarded.
+        is_open = assignment.shown is not None and source not in helpers and not solution
         if is_open and (fields := abbreviate(list_open_expectations(source, assignment.select(Role.TEST)))):
             yield Doubt(
                 f"the tests take an expected value from {fields}, which a submission can change",

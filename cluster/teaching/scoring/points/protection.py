@@ -9,7 +9,7 @@ import attrs
 import msgspec
 from msgspec import UnsetType
 
-from cluster.api.protection import is_covered
+from cluster.api.protection import GUARDED, is_covered
 from cluster.api.requests import Explicit
 from cluster.api.schemas import UnitTestsAsked
 from cluster.source.declarations import (
@@ -33,7 +33,8 @@ from cluster.teaching.scoring.points.java_names import (
     strip_package,
 )
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
-from cluster.teaching.scoring.points.violations import is_harmless, widen
+from cluster.teaching.scoring.points.trusted_classes import list_guarded
+from cluster.teaching.scoring.points.violations import is_guarded, is_harmless, widen
 from cluster.wire.jobs import UnverifiedKind
 
 JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
@@ -166,6 +167,8 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     )
     imports = (name for source in assignment.sources for name in sorted(find_imports(source.text)))
     policy = allow_apis(policy, filter(is_harmless, imports))
+    if is_strict:
+        policy = _allow(policy, [name + GUARDED for name in list_guarded(assignment, solution)])
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = assignment.list_types(Role.TEST)
@@ -196,7 +199,10 @@ def list_students_classes(assignment: Assignment, solution: Collection[str]) -> 
 
 def allow_apis(policy: Policy, apis: Iterable[str]) -> Policy:
     """Return a policy whose protected tests also allow each of these APIs as a whole."""
-    added = widen(api for api in apis if not is_covered(api, policy.allowed))
+    return _allow(policy, widen(api for api in apis if not is_covered(api, policy.allowed)))
+
+
+def _allow(policy: Policy, added: Sequence[str]) -> Policy:
     if not added or not policy.is_protected:
         return policy
     return attrs.evolve(policy, protected=tuple(dict.fromkeys((*policy.allowed, *added))))
@@ -264,7 +270,8 @@ def _is_in_jar(name: str, assignment: Assignment) -> bool:
 
 
 def extend_policy(policy: Policy, assignment: Assignment, result: ProgramOutcome) -> Policy:
-    """Add what the result of the teacher's own code shows: the harmless APIs that it uses, and namesakes."""
+    """Add what the result of the teacher's own code shows: harmless APIs, guarded members, namesakes."""
+    policy = _allow(policy, [reason.api for reason in result.unverified or () if is_guarded(reason)])
     policy = allow_apis(policy, filter(is_harmless, (reason.api for reason in result.unverified or ())))
     policy = attrs.evolve(
         policy, namesakes=policy.namesakes | policy.simple_names.intersection(result.namesakes)

@@ -11,6 +11,8 @@ from collections.abc import Collection, Iterable
 
 from cluster.source.declarations import has_entry_point, list_classes, read_declarations
 from cluster.source.lexer import mask_code, strip_code
+from cluster.source.members import DeclaredType, parse_members
+from cluster.source.usage import find_closure
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
 from cluster.teaching.scoring.points.helper_classes import find_needed, list_launched, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_words
@@ -27,6 +29,10 @@ _OPENS_TESTS = re.compile(
     r"|loadClass|ServiceLoader|ResourceBundle|Atomic\w+FieldUpdater"
     r"|getStackTrace|getAllStackTraces|StackWalker|setErr|printStackTrace\s*+\(\s*+(?!System\b)[^)])"
 )
+_ORACLE = re.compile(r"Naive|Brute|Golden|Expected")
+_FAKE = re.compile(r"Fake|Mock|Stub|Spy|Dummy|Test|Counting|Recording|InMemory")
+_STATIC_FIELD = re.compile(r"\bstatic\s[^;=(){}]{0,200}+[=;]")
+_CONSTANT = re.compile(r"\bfinal\s++(?:int|long|double|float|char|boolean|String)\s++\w++\s*+=")
 
 
 def infer_trusted(
@@ -64,6 +70,50 @@ def infer_trusted(
         source.text for source in supplied if secret.isdisjoint(find_needed(assignment, [source.text]))
     )
     return needed | list_classes(harmless)
+
+
+def list_guarded(assignment: Assignment, solution: Collection[str]) -> list[str]:
+    """Return the classes of which a submission may call or change only the members that the solution does.
+
+    These are the trusted classes with static fields that the tests use, and the helpers that could do the
+    students' work: by their names, or because they have a supertype in common with a class of the solution.
+    """
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    trusted = set(assignment.settings.trusted)
+    tested = find_needed(assignment, assignment.tests.values()) if solution else set()
+    stateful = list_classes(each.text for each in supplied if _may_have_state(strip_code(each.text)))
+    code = select_students_code(assignment, solution)
+    written = [each for text in code for each in parse_members(text).types]
+    sources = (*supplied, *assignment.select(Role.TEST))
+    types = [each for source in sources for each in parse_members(source.text).types]
+    parents = {each.name: each.supertypes for each in (*written, *types)}
+
+    def list_ancestors(names: Iterable[str]) -> set[str]:
+        return parents.keys() & find_closure(names, lambda name: parents.get(name, ()))
+
+    own = {each.name for each in written}
+    tasks = list_ancestors(own) - own if solution else set()
+    separate = {each.name for each in types if each.outer is None}  # a class inside a test is mostly a fake
+    implemented = {name for each in written for name in each.supertypes if name[:1].isupper()}
+
+    def is_reference(declared: DeclaredType) -> bool:
+        name = declared.name
+        inherited = list_ancestors(declared.supertypes)
+        if is_named_like_reference(declared.binary_name.replace("$", ".")):
+            return bool(inherited or implemented.intersection(declared.supertypes))
+        is_suspect = _ORACLE.search(name) or (name in separate and not _FAKE.search(name))
+        return bool(is_suspect and tasks & inherited)
+
+    references = list_ancestors(each.name for each in types if is_reference(each))
+    names = (each.binary_name for each in types if each.name in references)
+    helpers = {name.replace("$", ".") for name in names if name.partition("$")[0] not in trusted}
+    return sorted(helpers | (stateful & tested & trusted))
+
+
+def _may_have_state(code: str) -> bool:
+    """Whether some code may declare a static field that is no constant."""
+    is_implicit = re.search(r"\benum\b|\binterface\b", code) and "=" in code
+    return bool(is_implicit) or not all(map(_CONSTANT.search, _STATIC_FIELD.findall(code)))
 
 
 def may_open_tests(source: SourceFile) -> bool:

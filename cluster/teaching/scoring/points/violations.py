@@ -26,11 +26,13 @@ _HARMLESS = (
 """APIs beyond the allowlist that a task gets without a doubt. Any other may open the tests."""
 
 WINDOWS = ("javax.swing", "java.awt")
+SOUND = ("javax.sound",)
 
 _WHOLE_APIS = (
     *_HARMLESS,
     *((group,) for group in GROUPS),
     WINDOWS,
+    SOUND,
     ("javax.xml", "org.w3c.dom", "org.xml.sax"),
     ("java.util.logging",),
 )
@@ -52,6 +54,11 @@ def _widen(api: str) -> Sequence[str]:
             return names
     owner = get_package(api) if strip_package(get_package(api))[:1].isupper() else api
     return [owner if is_covered(api, ("java", "javax")) else get_package(owner) or owner]
+
+
+def is_guarded(reason: Reason) -> bool:
+    """Whether the reason is the use of a guarded member during the tests."""
+    return reason.stubbed and reason.kind == UnverifiedKind.TEST_CLASS
 
 
 def list_forbidden(result: ProgramOutcome) -> list[Reason]:
@@ -84,7 +91,9 @@ def allow(reasons: Sequence[Reason]) -> Answer:
     if not {reason.kind for reason in reasons} <= {UnverifiedKind.API, UnverifiedKind.TEST_CLASS}:
         return Answer("if the task asks for that class, list all that it asks for under `submitted_classes`")
     apis = widen(reason.api for reason in reasons if reason.kind == UnverifiedKind.API)
-    classes = sorted({each.api.partition("$")[0] for each in reasons if each.kind != UnverifiedKind.API})
+    apis += (reason.api for reason in reasons if is_guarded(reason))
+    named = (each for each in reasons if each.kind != UnverifiedKind.API and not is_guarded(each))
+    classes = sorted({each.api.partition("$")[0] for each in named})
     settings = {key: names for key, names in (("protected", apis), ("trusted", classes)) if names}
     return Answer("the task allows it", settings)
 

@@ -80,10 +80,6 @@ _WEAKNESSES = (
         "reference's value the first argument of `assertEquals`",
     ),
     _Weakness(
-        _compile(rf"new\s++(?P<root>\w++) {_GENERICS}\( {_REFERENCE}"),
-        "a submission can let this object of the reference class do its work: pass plain values instead",
-    ),
-    _Weakness(
         _compile(rf"if \( Math \. abs {_ARGUMENTS} >=? \d++(?>\.\d|[eE]-)[\w.-]*+ \) \{{? fail\b"),
         "`NaN` passes this comparison: use `assertEquals` with a tolerance",
     ),

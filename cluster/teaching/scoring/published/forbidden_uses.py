@@ -18,7 +18,7 @@ from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.points.protection import sort_reasons
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.violations import WINDOWS
+from cluster.teaching.scoring.points.violations import SOUND, WINDOWS
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds
@@ -67,6 +67,6 @@ class UseFinder:
 
 
 def _select_own(result: ProgramOutcome) -> list[Reason]:
-    """Return the uses that a student can remove. A window is not one, and unit tests can't open it anyway."""
+    """Return the uses that a student can remove. Windows and sounds are none, and unit tests have neither."""
     own = (each for each in result.unverified or () if each.stops_tests and not each.is_starter)
-    return sort_reasons(each for each in own if not is_covered(each.api, WINDOWS))
+    return sort_reasons(each for each in own if not is_covered(each.api, (*WINDOWS, *SOUND)))

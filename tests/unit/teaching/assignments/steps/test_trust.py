@@ -13,6 +13,7 @@ from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles, survey_submissions
+from cluster.teaching.scoring.points.trusted_classes import list_guarded
 from tests.support.grading_files import made
 
 TEST = "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc.of(new Money(), Rows.due()); } }"
@@ -82,10 +83,13 @@ def test_given_class_with_which_tests_read_files_is_overridable_in_grade(tmp_pat
         ("static int rate", "Calc.raise(); assertEquals(1, Money.rate); assertEquals(Money.rate, 1);", 0),
     ],
 )
-def test_expected_value_in_a_variable_of_a_trusted_class_is_a_doubt(tmp_path, field, code, doubts):
+def test_expected_value_in_a_variable_of_a_trusted_class_is_a_doubt_without_a_solution(
+    tmp_path, field, code, doubts
+):
     test = f"class CalcTest {{ @org.junit.jupiter.api.Test void a() {{ {code} }} }}"
-    files = SOLUTION | {"CalcTest.java": test, "Money.java": f"class Money {{ {field}; }}"}
-    assert len(list_causes(protect(read(tmp_path, files, shown=())))) == doubts
+    files = {"CalcTest.java": test, "Money.java": f"class Money {{ {field}; }}"}
+    settings = "provided_files: [Money.java]"
+    assert len(list_causes(protect(read(tmp_path, files, settings, shown=())))) == doubts
 
 
 def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_one(tmp_path):
@@ -182,3 +186,23 @@ def test_stored_version_trusts_the_classes_that_students_see(tmp_path, shown, tr
     rubric = protect_stored(attrs.evolve(unprotected, policy=Policy(True)))
     assert (rubric.policy.trusted, len(rubric.warnings)) == (trusted, notes)
     assert (protect_stored(rubric), protect_stored(unprotected)) == (rubric, unprotected)
+
+
+@pytest.mark.parametrize(
+    ("helper", "nested", "guarded"),
+    [
+        ("class Other implements Op { }", "", ["Other"]),
+        ("class Other extends Base { } class Base implements Op { }", "", ["Base", "Other"]),
+        ("", "class Reference implements Op { }", ["CalcTest.Reference"]),
+        ("", "class Half implements Op { }", []),
+        ("class FakeOp implements Op { }", "", []),
+        ("class ReferenceOrder implements Comparator<Op> { }", "", []),
+    ],
+)
+def test_helper_that_could_do_the_students_work_is_guarded(tmp_path, helper, nested, guarded):
+    solution = "class Calc implements Op { }"
+    files = {"Op.java": "interface Op { }", "solution/Calc.java": solution}
+    files["CalcTest.java"] = (
+        f"class CalcTest {{ {nested} @org.junit.jupiter.api.Test void a() {{ }} }} {helper}"
+    )
+    assert list_guarded(protect(read(tmp_path, files, shown=())), [solution]) == guarded

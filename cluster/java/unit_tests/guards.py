@@ -1,0 +1,143 @@
+"""Fails the tests of a program that uses a guarded member of the tests' classes (`Guard.java`).
+
+`Name.class` among the allowed APIs guards a class, apart from those of its members that are allowed too. A
+program must not call the methods of a guarded helper, whose objects it may get from a test. It must not
+change the static fields of a guarded class that is trusted. Only code that the program can reach gets hooks,
+so the tests' own calls cost nothing in most runs.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from importlib import resources
+
+from cluster.api.protection import GUARDED, GUARDED_USES, is_covered
+from cluster.java.compile.bytecode import Hook, Instruction, Member, insert_hooks
+from cluster.java.compile.classfile import run_steps
+from cluster.java.compile.line_numbers import read_lines
+from cluster.java.compile.references import read_references
+from cluster.source.usage import find_closure
+from cluster.wire.jobs import Source, UnitTest, UnitTests, Unverified, UnverifiedKind
+
+GUARD = Source(
+    "Guard.java", resources.files("cluster.java").joinpath("harness/guard/Guard.java").read_text("utf-8")
+)
+
+_RETURN = 0xB1
+_PUTSTATIC = 0xB3
+_MAY_HAVE_PARTS = re.compile(rb"[^$]+:(?!Ljava/lang/String;)[L\[].*")
+"""Matches a field whose value can change without an assignment, unless javac has added the field."""
+_USE = re.compile(r"([\w.$]{1,255}) \(([^:\n]{1,255}):(\d{1,6})\)")
+
+
+def list_guarded(tests: UnitTests) -> list[str]:
+    """Return the qualified names of the guarded classes."""
+    return [name.removesuffix(GUARDED) for name in tests.allowed if name.endswith(GUARDED)]
+
+
+def insert_guards(
+    classes: Mapping[str, bytes], of_tests: Iterable[str], tests: UnitTests
+) -> dict[str, bytes]:
+    """Return the classes with the calls of `Guard`; blocks.
+
+    Raises:
+        ValueError: a class can't be read, or has no room for the calls.
+    """
+    planner = _Planner({name.encode(): data for name, data in classes.items()}, of_tests, tests)
+    return {name: planner.edit(name.encode(), data) for name, data in classes.items()}
+
+
+def list_guarded_uses(results: Iterable[UnitTest], tests: UnitTests) -> tuple[Unverified, ...]:
+    """Return the reasons in the messages of failed tests. A program that forges one only accuses itself."""
+    guarded = list_guarded(tests)
+    messages = (result.message.partition(GUARDED_USES)[2] for result in results)
+    uses = {found[1]: found for message in messages for found in _USE.finditer(message)}
+    return tuple(
+        Unverified(UnverifiedKind.TEST_CLASS, found[2], int(found[3]), member, stubbed=True)
+        for member, found in sorted(uses.items())
+        if is_covered(member, guarded)
+    )
+
+
+def _qualify(owner: bytes, signature: bytes = b"") -> str:
+    name = owner.replace(b"/", b".") + (signature and b"." + signature.partition(b":")[0])
+    return name.decode(errors="replace")
+
+
+def _call(method: bytes, member: str) -> Hook:
+    return Hook(Member(b"javacluster/stubs/Guard", method + b":(Ljava/lang/String;)V"), text=member.encode())
+
+
+class _Planner:
+    """Chooses the hooks for the classes of one job."""
+
+    def __init__(self, classes: Mapping[bytes, bytes], of_tests: Iterable[str], tests: UnitTests) -> None:
+        self._allowed = tests.allowed
+        self._read = {name: run_steps(read_references(data)) for name, data in classes.items()}
+        self._of_tests = {name.encode() for name in of_tests}
+        names = list_guarded(tests)
+        guarded = {name for name in self._of_tests if is_covered(_qualify(name), names)}
+        self._shared = {name for name in guarded if is_covered(_qualify(name), tests.trusted)}
+        self._helpers = {name for name in guarded - self._shared if _qualify(name).replace("$", ".") in names}
+        self._calls = {
+            each for name, user in self._read.items() if name not in self._of_tests for each in user.members
+        }
+        # Methods by their names alone, since a call may reach each method that overrides its target.
+        callees: dict[str, set[str]] = defaultdict(set)
+        for name in self._of_tests if self._shared else ():
+            for owner, places in run_steps(read_lines(classes[name])).uses.items():
+                for place in places if owner.replace(".", "/").encode() in self._of_tests else ():
+                    callees[place.method].add(place.member)
+        called = {_qualify(each.partition(b":")[0]) for owner, each in self._calls if owner in self._read}
+        self._reached = set(find_closure(called, callees.__getitem__))
+
+    def edit(self, name: bytes, data: bytes) -> bytes:
+        """Return a class with its hooks."""
+        if name not in self._helpers | self._shared and not any(
+            self._find_field(Member(*each)) for each in self._read[name].members
+        ):
+            return data
+        return run_steps(insert_hooks(data, lambda _: None, at_code=lambda at: self._choose(name, at)))
+
+    def _choose(self, name: bytes, at: Instruction) -> list[Hook]:
+        hooks = []
+        method = at.method.partition(b":")[0].decode(errors="replace")
+        own = self._read[name]
+        if (
+            at.offset == 0
+            and name in self._helpers
+            and at.method in own.virtual
+            and self._is_called(name, at)
+        ):
+            hooks.append((b"enter", _qualify(name, at.method)))
+        # A constructor of the tests only counts or numbers its objects.
+        is_reached = name not in self._of_tests or (method in self._reached and not method.startswith("<"))
+        if at.opcode == _PUTSTATIC and at.member and is_reached and (field := self._find_field(at.member)):
+            hooks.append((b"assign", field))
+        if at.opcode == _RETURN and method == "<clinit>" and name in self._shared:
+            fields = filter(_MAY_HAVE_PARTS.fullmatch, sorted(own.static))
+            hooks += ((b"initialised", _qualify(name, field)) for field in fields)
+        return [_call(kind, member) for kind, member in hooks if not is_covered(member, self._allowed)]
+
+    def _is_called(self, name: bytes, at: Instruction) -> bool:
+        """Whether the program may call a method of a helper. The JDK calls `toString` for it."""
+        method = at.method.partition(b":")[0] + b":"
+        owners = {owner for owner, signature in self._calls if signature.startswith(method)}
+        ancestors = {*self._list_ancestors(name), b"java/lang/Object"}
+        # The types above a class of the JDK or a jar are not known here.
+        is_foreign = len(ancestors - self._read.keys()) > 1 and not owners <= self._read.keys()
+        return method == b"toString:" or (method != b"<init>:" and (is_foreign or bool(owners & ancestors)))
+
+    def _find_field(self, member: Member) -> str:
+        """Return the qualified name of a static field of a guarded class; empty for any other member."""
+        for owner in self._list_ancestors(member.owner) if b"(" not in member.signature else ():
+            if owner in self._shared and member.signature in self._read[owner].static:
+                return _qualify(owner, member.signature)
+        return ""
+
+    def _list_ancestors(self, name: bytes) -> list[bytes]:
+        return list(
+            find_closure([name], lambda each: self._read[each].supertypes if each in self._read else ())
+        )
