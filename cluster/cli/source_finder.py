@@ -10,6 +10,7 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from functools import cache, partial
 from pathlib import Path
 
 from cluster.api.schemas import PROGRAM_FILES_MAX, SOURCE_ENDING, RunRequest
@@ -44,12 +45,14 @@ def find_sources(
     declared = {name for text in given.values() for name in read_declarations(text).names()}
     seen = set(map(os.path.abspath, given))
     found: dict[Path, str] = {}
+    locate = cache(partial(_locate, roots=roots))  # the files of a package mostly use the same names
 
     def read_used(file: Path) -> Iterator[Path]:
         text = named[file] if file in named else found[file]
         declarations = read_declarations(text)
+        folder = file.parent
         for name in sorted(set(list_referenced_classes(text, declarations))):
-            candidate = None if name in declared else _locate(name, file, declarations, roots)
+            candidate = None if name in declared else locate(name, folder, declarations.package)
             if candidate is None or os.path.abspath(candidate) in seen:
                 continue
             source = read_source(candidate)
@@ -101,12 +104,11 @@ def _class_with_entry_point(text: str, declarations: Declarations) -> str:
     return declarations.public if declarations.public in starts or not starts else starts[0]
 
 
-def _locate(name: str, user: Path, declarations: Declarations, roots: Sequence[Path]) -> Path | None:
-    """Return the file for a class, as seen from the file that uses it, if it exists."""
+def _locate(name: str, folder: Path, own_package: str, roots: Sequence[Path]) -> Path | None:
+    """Return the file for a class, as seen from the folder and the package of a user, if it exists."""
     package, _dot, simple = name.rpartition(".")
-    folder = user.parent
-    if package != declarations.package:
-        own = declarations.package.split(".") if declarations.package else []
+    if package != own_package:
+        own = own_package.split(".") if own_package else []
         if own and list(Path(os.path.abspath(folder)).parts[-len(own) :]) == own:
             folder = Path(os.path.normpath(folder.joinpath(*[".."] * len(own))))
         folder = folder.joinpath(*package.split("."))

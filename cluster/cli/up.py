@@ -26,7 +26,6 @@ from cluster.java.host.library_advice import NO_JUNIT, build_junit_command, need
 from cluster.java.host.packages import build_install_script, found, wrap_as_root
 from cluster.java_releases import describe_untested
 from cluster.local.cluster import GATEWAY, PEERS, PEERS_MAX, Layout, LocalCluster
-from cluster.local.diagnosis import describe_memory_shortage
 from cluster.local.jdks import add_found_jdks, describe_missing_default, list_releases
 from cluster.local.lost_layout import restore_layout
 from cluster.local.settings import EXPIRED, RENEWED, TOGETHER, choose_memory_max, merged, shown
@@ -180,6 +179,8 @@ def _report_former_database(old: Layout, new: Layout) -> None:
 
 
 def _report_memory_shortage(cluster: LocalCluster) -> None:
+    from cluster.local.diagnosis import describe_memory_shortage  # imports most of a node
+
     peer = config_of(cluster.layout.document(min(cluster.layout.peer_ids())))
     if shortage := describe_memory_shortage([peer]):
         click.echo(f"warning: {shortage}", err=True)

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import os
-import posixpath
 import sys
-import tempfile
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -32,9 +30,6 @@ from cluster.client.retry import Retry
 from cluster.errors import ClusterError, JobError, ProblemCode, Refused, Rejected
 from cluster.formatting import NAMED_MAX, abbreviate, format_size, number, shown
 from cluster.projects.model import find_project_folder, read_project
-from cluster.teaching.scoring.files.contents import is_valid_path, unpack
-from cluster.teaching.scoring.files.trees import ARCHIVES_BYTES_MAX, entry_of, strip_archive_ending
-from cluster.teaching.scoring.model.files import Entry
 
 EXIT_POINTS_MISSING = 1
 
@@ -228,9 +223,12 @@ def _confirm(view: StudentView) -> None:
 
 def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str, bytes]:
     """Return the files to submit, by their paths in the project."""
-    if not path.is_dir() and strip_archive_ending(path.name) != path.name:
-        with tempfile.TemporaryDirectory(prefix="javacluster-") as directory:
-            return _read_files(_extract(path, Path(directory)), locked, tests=tests)
+    if not path.is_dir() and path.suffix != ".java":
+        from cluster.cli.exercises.archives import extract, is_archive  # slow to import
+
+        if is_archive(path):
+            with extract(path) as folder:
+                return _read_files(folder, locked, tests=tests)
     if not path.is_dir():
         found = {path.name: path}
     else:
@@ -249,20 +247,6 @@ def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str
     for link in sorted({*links} - {*select_named(links, [path])}):
         print_notes([f"{link} is a link to {link.resolve()}, whose content is submitted"])
     return {name: file.read_bytes() for name, file in found.items()}
-
-
-def _extract(archive: Path, directory: Path) -> Path:
-    """Write the files of a zip, jar or tar file, and return the innermost folder that has them all."""
-    unread: list[Entry] = []
-    files = [file for file in unpack([entry_of(archive)], unread) if is_valid_path(file.name)]
-    if unread or sum(file.size for file in files) > ARCHIVES_BYTES_MAX:
-        raise JobError(f"{archive}: it can't be unpacked, or is too large: name the folder of your project")
-    if not any(file.name.endswith(".java") for file in files):
-        raise JobError(f"{archive}: there is no Java source: name the folder of your project")
-    for file in files:
-        (directory / file.name).parent.mkdir(parents=True, exist_ok=True)
-        (directory / file.name).write_bytes(file.read(ARCHIVES_BYTES_MAX))
-    return directory / posixpath.commonpath([posixpath.dirname(file.name) for file in files])
 
 
 def _check_size(path: Path, files: Collection[Path]) -> None:

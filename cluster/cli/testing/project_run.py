@@ -6,7 +6,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import attrs
 import msgspec
@@ -24,14 +24,7 @@ from cluster.cli.source_finder import find_sources
 from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.io_tests import (
-    GROUP,
-    find_pairs,
-    read_cases,
-    read_file_settings,
-    remove_files,
-    run_cases,
-)
+from cluster.cli.testing.io_files import GROUP, find_pairs, read_file_settings, remove_files
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources, count_tests
 from cluster.cli.testing.schedule import Schedule
@@ -40,7 +33,6 @@ from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable
-from cluster.projects.build import read_build_settings
 from cluster.projects.case_files import Pair
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project, find_project_folder, list_files, read_project
@@ -51,11 +43,12 @@ from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import declares_tests
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
-from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE
-from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
 from cluster.text_files import decode_source
+
+if TYPE_CHECKING:
+    from cluster.teaching.scoring.model.assignment import Assignment
 
 LIMITS = {"wall_s": 60, "cpu_s": 30, "compile_s": 60, "memory_bytes": 512 * MIB, "output_bytes": 8 * MIB}
 """Limits of each test: those for one small program are too tight for a project."""
@@ -222,9 +215,11 @@ class ProjectRun:
         unwanted = {pair.name for pair in pairs if wanted.isdisjoint(pair.paths)}
         has_inline_tests = FILE in wanted and FILE in self._list_test_files(module, pairs)
         settings = self._settings if has_inline_tests else replace(self._settings, tests=())
-        assignment = (
-            read_cases(project, pairs, settings) if len(unwanted) < len(pairs) or has_inline_tests else None
-        )
+        assignment = None
+        if len(unwanted) < len(pairs) or has_inline_tests:
+            from cluster.cli.testing.io_tests import read_cases  # slow to import
+
+            assignment = read_cases(project, pairs, settings)
         cases = {
             case.name
             for case in (assignment.cases if assignment else ())
@@ -276,6 +271,9 @@ class ProjectRun:
         return True
 
     def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
+        from cluster.cli.testing.io_tests import run_cases  # slow to import
+        from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
+
         console = self._console
         results = run_cases(suite, assignment, self._runtimes, names)
         console.collect(f"running {count_tests(len(names))} by input and output", results, sources, bool)
@@ -286,6 +284,8 @@ class ProjectRun:
     def _read_build(self, module: Module) -> BuildSettings:
         if not module.build_file:
             return BuildSettings()
+        from cluster.projects.build import read_build_settings  # slow to import
+
         build = read_build_settings(self._project.folder / module.build_file, self._project.folder)
         for warning in build.warnings:
             self._console.note(f"warning: {warning}")

@@ -9,6 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from cluster.client.exercises import Link
+from tests.support.listeners import listening
+from tests.support.raw_http import read_request, response
+
 ROOT = Path(__file__).parents[3]
 
 
@@ -43,14 +47,30 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
 
 
 @pytest.mark.parametrize(
-    ("command", "modules_max"), [("", 10), ("status", 75), ("run", 150), ("submit", 150)]
+    ("command", "modules_max"), [("--help", 9), ("status", 75), ("run", 122), ("submit", 85)]
 )
-def test_a_command_imports_few_modules(command: str, modules_max: int) -> None:
+def test_a_command_imports_few_modules(command: str, modules_max: int, tmp_path: Path) -> None:
     """Imports take most of a short command's time. Only ours count, since Python's vary with its release."""
-    words = [*command.split(), "--help"]
-    loaded = _loaded(f"from cluster.cli import main; main({words}, standalone_mode=False)")
+    (source := tmp_path / "A.java").write_text("class A { /* \u00e9 */ }", "utf-8")
+    requests = []
+
+    def refuse(connection):
+        requests.append(read_request(connection))
+        connection.sendall(response(422, {"detail": "refused"}))
+
+    with listening(refuse) as url:
+        arguments = {
+            "status": ["--gateway", url],
+            "run": ["--gateway", url, "--stdin", str(source), str(source)],
+            "submit": [f"{Link(url, '0' * 32, 'a')}", str(source)],
+        }
+        words = [command, *arguments.get(command, ())]
+        loaded = _loaded(f"from cluster.cli import main; main({words}, standalone_mode=False)")
+    assert bool(requests) == (command in arguments)
     assert len([name for name in loaded if name.startswith("cluster.")]) <= modules_max
-    assert loaded.isdisjoint({"rich.console", "twisted.internet", "cryptography.x509"})
+    assert loaded.isdisjoint(
+        {"attrs", "chardet", "cryptography", "psutil", "rich", "twisted", "urllib3", "yaml"}
+    )
 
 
 @pytest.mark.exhaustive
