@@ -21,12 +21,6 @@ yes_option = click.option(
 )
 
 
-def print_notes(notes: Iterable[str]) -> None:
-    """Print each text as a warning, to standard error."""
-    for note in notes:
-        click.echo(shown(f"warning: {note}"), err=True)
-
-
 class Announcer:
     """Prints each file once, on standard error.
 

@@ -29,13 +29,13 @@ from cluster.cli.interrupt import interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option
 from cluster.cli.options import choose_for_link, directory_option, gateways_option, local_cluster
+from cluster.cli.printing import print_advice
 from cluster.cli.setting_lines import add_setting_lines
 from cluster.client.exercises import Link, parse_link
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
-from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.authoring.publication import turn_off_protection
 from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
@@ -185,6 +185,8 @@ def grade(
     if model.problem:
         grade_package.print_rules(model.problem, model.settings)
     elif check:
+        from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
+
         output.print_files(label_statement_files(model))
     named = ",".join(gateways)
     gateway = choose_for_link(named, target.link.gateway) if target else named
@@ -298,7 +300,7 @@ def _check_package(
 
 def _print_time_advice(gateway: str, reference: Grade) -> None:
     cluster = client.Client(gateway, token=client.token_of_environment() or "")
-    output.print_advice(cluster.advise_time_limit(reference))
+    print_advice(cluster.advise_time_limit(reference))
 
 
 def _default_results_folder(assignment: Path) -> Path:

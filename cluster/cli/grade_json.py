@@ -8,7 +8,6 @@ from pathlib import Path
 import msgspec
 
 from cluster.cli.json_output import print_json, wants_json
-from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.points.grades import Grade, Test
 
@@ -17,6 +16,8 @@ def print_grades_as_json(assignment: Assignment, folder: Path, grades: Iterable[
     """Print the grades of students or, for `--check`, of solutions, if the command has got `--json`."""
     if not wants_json():  # the grades of a class would be read from their file in vain
         return
+    from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
+
     files = [
         {"path": each.path, "role": str(each.role), "reason": each.reason}
         for each in label_statement_files(assignment).files

@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-import shutil
 import sys
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
 import click
-from rich.cells import cell_len, set_cell_size
-from rich.console import Console
-from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
 
-from cluster.cli.announcements import print_notes
+from cluster.cli import printing
 from cluster.cli.grade_remarks import ClassRemarks
+from cluster.cli.printing import FILE_WIDTH, print_table
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
@@ -25,13 +22,9 @@ from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weights import describe_points
 
-_FILE_WIDTH = 1000
-"""Characters of a line if standard output is not a terminal."""
-
 _FAILURE_MAX = 200
 """Characters of a failure in the table. The student's feedback has the whole message."""
 
-_LAST_COLUMN_MIN = 10
 _PLATFORMS = {
     "lti": "LTI",
     "moodle": "Moodle",
@@ -77,18 +70,12 @@ def print_roles(planned: Assignment, final: Assignment) -> None:
 
 def print_warnings(warnings: Iterable[Notice]) -> None:
     """Print each note once, to standard error. The gate reports the doubts."""
-    print_notes(list_notes(warnings))
+    printing.print_warnings(list_notes(warnings))
 
 
 def print_points(rubric: Rubric) -> None:
     """Print where the points come from."""
     click.echo(shown(f"Points: {describe_points(rubric)}"))
-
-
-def print_advice(lines: Iterable[str]) -> None:
-    """Print each line to standard error."""
-    for line in lines:
-        click.echo(shown(line), err=True)
 
 
 def print_files(assignment: Assignment) -> None:
@@ -127,20 +114,9 @@ def print_grades(grades: Sequence[Grade], remarks: ClassRemarks) -> None:
         if remark := grade.trouble or _first_failure(grade):  # else the table has the notes
             for note in _list_own_notes(grade, remarks):
                 if note.rpartition(": ")[2] not in remark:
-                    click.echo(shown(f"{grade.name}: {note}")[:_FILE_WIDTH])
+                    click.echo(shown(f"{grade.name}: {note}")[:FILE_WIDTH])
     for note in remarks.list_shared_notes():
-        click.echo(shown(note)[:_FILE_WIDTH])
-
-
-def print_table(rows: Sequence[Sequence[str]]) -> None:
-    """Print aligned columns. Only the last one is truncated to the width of the terminal."""
-    width = shutil.get_terminal_size().columns if sys.stdout.isatty() else _FILE_WIDTH
-    cells = [[shown(cell).partition("\n")[0].replace("\t", " ").strip() for cell in row] for row in rows]
-    widths = [max(cell_len(row[at]) for row in cells) + 2 for at in range(len(cells[0]) - 1)]
-    room = max(width - sum(widths), _LAST_COLUMN_MIN)
-    for *first, last in cells:
-        text = last if cell_len(last) <= room else f"{set_cell_size(last, room - 1)}…"
-        click.echo(("".join(map(set_cell_size, first, widths)) + text).rstrip())
+        click.echo(shown(note)[:FILE_WIDTH])
 
 
 def _list_own_notes(grade: Grade, remarks: ClassRemarks) -> list[str]:
@@ -153,7 +129,7 @@ def _grade_row(grade: Grade, remarks: ClassRemarks) -> tuple[str, str, str, str]
     remark = trouble or _first_failure(grade) or "; ".join(_list_own_notes(grade, remarks))
     parts = [part.describe() for part in grade.further_parts if part.is_failure or part.findings]
     remark = "; ".join(filter(None, (grade.submission.status, grade.suspicion, *parts, remark)))
-    return grade.name, points, f"{grade.passed}/{len(grade.tests)}", remark[:_FILE_WIDTH]
+    return grade.name, points, f"{grade.passed}/{len(grade.tests)}", remark[:FILE_WIDTH]
 
 
 def _first_failure(grade: Grade) -> str:
@@ -176,10 +152,14 @@ class ProgressDisplay:
         self._total = total
         self._done = 0
         self._waiting = False
-        columns = (BarColumn(), MofNCompleteColumn(), TextColumn("{task.description}", markup=False))
-        self._bar = Progress(*columns, console=Console(stderr=True), transient=True)
-        self._task = self._bar.add_task("", total=total)
         self._live = sys.stderr.isatty()
+        if self._live:
+            from rich.console import Console  # slow to import
+            from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn
+
+            columns = (BarColumn(), MofNCompleteColumn(), TextColumn("{task.description}", markup=False))
+            self._bar = Progress(*columns, console=Console(stderr=True), transient=True)
+            self._task = self._bar.add_task("", total=total)
 
     def __enter__(self) -> ProgressDisplay:
         """Show the bar."""

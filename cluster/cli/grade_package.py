@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 import click
 
-from cluster.cli.grade_output import print_table
+from cluster.cli.printing import print_table
 from cluster.formatting import describe_limits, number, shown
 from cluster.teaching.assignments.packages.expectations import find_differences
 from cluster.teaching.scoring.model.problem import Code, ContestProblem

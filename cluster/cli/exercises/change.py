@@ -24,8 +24,8 @@ from cluster.cli.exercises.rule_options import (
 from cluster.cli.exercises.students import describe_student, print_student
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json
+from cluster.cli.printing import print_warnings
 from cluster.formatting import pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 

@@ -18,8 +18,8 @@ from cluster.cli.exercises.targets import (
     select_owner,
     select_students,
 )
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import confirm, extend_fields, json_option, print_json
+from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import shown
 

@@ -35,9 +35,9 @@ from cluster.cli.exercises.targets import (
 )
 from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.exercises.time_parser import parse_zone
-from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.printing import print_table, print_warnings
 from cluster.cli.suggestions import Group
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown

@@ -6,8 +6,8 @@ import click
 
 from cluster.api.times import format_time
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import confirm, json_option, print_json
+from cluster.cli.printing import print_warnings
 from cluster.formatting import shown
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import NamedTuple
 
-from cluster.cli.grade_output import print_warnings
+from cluster.cli.printing import print_warnings
 from cluster.client.exercises import Exercises
 from cluster.config.yaml import read_scalars
 from cluster.formatting import abbreviate

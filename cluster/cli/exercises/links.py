@@ -16,8 +16,8 @@ from cluster.api.exercises import Enrolment, Student
 from cluster.api.gradebook import CourseStudent
 from cluster.cli.exercises.class_lists import id_option
 from cluster.cli.exercises.targets import Target, exercise_argument
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json, wants_json
+from cluster.cli.printing import print_advice, print_warnings
 from cluster.client.exercises import Exercises, Link
 from cluster.config.node import is_loopback
 from cluster.errors import ConfigError, EnvironmentFault
@@ -110,7 +110,9 @@ def give_links(
     known = roster.known
     listed = read_class_list(class_list.read_bytes(), str(class_list), id_label, remembered)
     listed = adopt_id_column(listed, remembered, known)
-    _report([listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings)
+    print_advice(
+        [listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings
+    )
     unanswered: list[Change] = []
     plan = plan_enrolments(listed, known, partial(_ask, changed, unanswered), roster.dropped)
     decided = {at: each for at, each in enumerate(plan.enrolments) if at not in plan.withheld}
@@ -131,7 +133,7 @@ def give_links(
             f"{class_list} has neither the {roster.kind}'s ID column `{remembered}` nor any of its IDs: "
             "check that no student got a second link"
         )
-    _report([_summarize(plan, roster), *plan.warnings, *warnings])
+    print_advice([_summarize(plan, roster), *plan.warnings, *warnings])
     _warn_of_loopback(roster.page)
     if unanswered:
         _refuse(unanswered, changed)
@@ -148,11 +150,6 @@ def _warn_of_loopback(page: str) -> None:
         )
 
 
-def _report(lines: Iterable[str]) -> None:
-    for line in lines:
-        click.echo(shown(line), err=True)
-
-
 def _summarize(plan: Plan, roster: Roster) -> str:
     sent = [each for at, each in enumerate(plan.enrolments) if at not in plan.withheld]
     kept = len(sent) - plan.added
@@ -167,7 +164,7 @@ def _ask(answer: str | None, unanswered: list[Change], change: Change) -> bool |
     `--changed` readmits nobody, or a script with that option would undo each drop.
     """
     if not change.is_return and (answer == "different" or (answer == "same" and not change.is_ambiguous)):
-        _report([f"{change}: {'the same' if answer == 'same' else 'a different'} person"])
+        print_advice([f"{change}: {'the same' if answer == 'same' else 'a different'} person"])
         return answer == "same"
     if sys.stdin.isatty():
         return click.confirm(shown(change.question), default=None, err=True)
@@ -176,9 +173,9 @@ def _ask(answer: str | None, unanswered: list[Change], change: Change) -> bool |
 
 
 def _refuse(changes: Sequence[Change], answer: str | None) -> NoReturn:
-    _report(f"  {each}" for each in changes[:_CHANGES_SHOWN])
+    print_advice(f"  {each}" for each in changes[:_CHANGES_SHOWN])
     if len(changes) > _CHANGES_SHOWN:
-        _report([f"  and {len(changes) - _CHANGES_SHOWN} more"])
+        print_advice([f"  and {len(changes) - _CHANGES_SHOWN} more"])
     remedies = []
     if not all(each.is_return for each in changes):
         option = "Pass --changed same or --changed different."

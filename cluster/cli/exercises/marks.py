@@ -9,8 +9,8 @@ from cluster.api.gradebook import MarksAsked
 from cluster.cli.exercises.rule_options import NONE, parse_number
 from cluster.cli.exercises.students import describe_student, print_student
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import json_option, print_json
+from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import number, shown
 

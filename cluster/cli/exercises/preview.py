@@ -6,7 +6,7 @@ import click
 
 from cluster.api.exercises import Exercise
 from cluster.cli.exercises.tables import format_points
-from cluster.cli.grade_output import print_warnings
+from cluster.cli.printing import print_warnings
 from cluster.formatting import pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 

@@ -27,10 +27,11 @@ from cluster.cli.exercises.rule_options import (
     rule_options,
 )
 from cluster.cli.exercises.targets import check_course_name, connect, select_course
-from cluster.cli.grade_output import print_advice, print_points, print_warnings
+from cluster.cli.grade_output import print_points, print_warnings
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.printing import print_advice
 from cluster.cli.setting_lines import add_setting_lines
 from cluster.client import Client
 from cluster.client.exercises import Exercises

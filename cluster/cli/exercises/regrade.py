@@ -14,8 +14,8 @@ from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
 from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.json_output import confirm, json_option, print_json
+from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses

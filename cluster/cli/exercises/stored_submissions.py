@@ -12,7 +12,7 @@ from cluster.api.exercises import Attempt, AttemptSummary, Rules, Student
 from cluster.api.gradebook import Score
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import Target
-from cluster.cli.grade_output import print_warnings
+from cluster.cli.printing import print_warnings
 from cluster.errors import JobError
 from cluster.formatting import number, pluralize
 from cluster.teaching.class_grading.students.enrolments import identify

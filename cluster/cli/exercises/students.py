@@ -16,8 +16,8 @@ from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.rule_options import describe_rules
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import StudentT, Target, course_option, exercise_argument
-from cluster.cli.grade_output import print_table, print_warnings
 from cluster.cli.json_output import json_option, print_json
+from cluster.cli.printing import print_table, print_warnings
 from cluster.formatting import number, shown
 from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabulate_students
 

@@ -19,10 +19,11 @@ from cluster.api.exercises import (
     AttemptTimeout,
     StudentView,
 )
-from cluster.cli.announcements import describe_largest, print_notes, select_named
+from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.exercises.submission_checks import describe_compile_errors, describe_versions, read_sources
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
+from cluster.cli.printing import print_warnings
 from cluster.client.calls import PATIENCE_S, POLL_S
 from cluster.client.errors import NO_RESPONSE
 from cluster.client.exercises import StudentClient
@@ -116,7 +117,7 @@ def _read_view(link: str, *, is_needed: bool) -> StudentView | None:
                 return StudentClient(link, retry=Retry(tries=1), timeout_s=_VIEW_S).view()
             except Refused as error:
                 if error.code == ProblemCode.STORE_UNAVAILABLE or NO_RESPONSE in str(error):
-                    print_notes(["the server is slow: the files are sent unchecked, to arrive in time"])
+                    print_warnings(["the server is slow: the files are sent unchecked, to arrive in time"])
                     return None
         return StudentClient(link, retry=Retry()).view()
     except Rejected as error:  # its text would advise a token, which students never have
@@ -202,8 +203,8 @@ def _print_doubts(link: str, view: StudentView, files: Mapping[str, bytes]) -> b
             if errors := describe_compile_errors(student, sources):
                 doubts.append(errors)
         except ClusterError as error:  # a busy gateway must not make a student miss the deadline
-            print_notes([f"the code could not be compiled in advance: {error}"])
-    print_notes(doubts)
+            print_warnings([f"the code could not be compiled in advance: {error}"])
+    print_warnings(doubts)
     return bool(doubts)
 
 
@@ -245,7 +246,7 @@ def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str
     # The list of the submission has only the names of links.
     links = [file for file in found.values() if file.is_symlink()]
     for link in sorted({*links} - {*select_named(links, [path])}):
-        print_notes([f"{link} is a link to {link.resolve()}, whose content is submitted"])
+        print_warnings([f"{link} is a link to {link.resolve()}, whose content is submitted"])
     return {name: file.read_bytes() for name, file in found.items()}
 
 

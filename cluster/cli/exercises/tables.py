@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from cluster.api.exercises import GradeChange, Student, StudentGrade
 from cluster.api.gradebook import RegradedStudent, Score
 from cluster.cli.exercises.targets import Target
-from cluster.cli.grade_output import print_table
+from cluster.cli.printing import print_table
 from cluster.formatting import number
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 

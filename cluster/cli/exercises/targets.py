@@ -13,8 +13,8 @@ import click
 from cluster import client
 from cluster.api.exercises import PAGE, Exercise, ExerciseCourse, Student
 from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent
-from cluster.cli.grade_output import print_warnings
 from cluster.cli.options import choose_for_link, directory_option, gateway_option, local_cluster
+from cluster.cli.printing import print_warnings
 from cluster.client.exercises import Exercises, Link, parse_link
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
