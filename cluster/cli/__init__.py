@@ -16,9 +16,10 @@ import gc
 import importlib
 import importlib.util
 import os
+from collections import ChainMap
 from itertools import chain
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import click
 
@@ -46,94 +47,83 @@ EXIT_STATUS: tuple[tuple[type[ClusterError], int], ...] = (
 """The exit status of each class of errors; the first match wins."""
 
 
-LAZY_COMMANDS = {
-    "cluster.cli.up": ("up",),
-    "cluster.cli.doctor": ("doctor",),
-    "cluster.cli.cluster": ("down", "kill", "start"),
-    "cluster.cli.install_jdk": ("install-jdk",),
-    "cluster.cli.run": ("run",),
-    "cluster.cli.testing.command": ("test",),
-    "cluster.cli.grade": ("grade",),
-    "cluster.cli.new": ("new",),
-    "cluster.cli.schema": ("schema",),
-    "cluster.cli.exercises.publish": ("publish",),
-    "cluster.cli.exercises.teacher": ("exercises",),
-    "cluster.cli.exercises.courses": ("courses",),
-    "cluster.cli.exercises.submit": ("submit",),
-    "cluster.cli.mcp": ("mcp",),
-    "cluster.cli.status": ("status", "logs", "runtimes", "completion"),
-    "cluster.cli.drain": ("drain",),
-    "cluster.cli.voters": ("voters",),
-    "cluster.cli.keys": ("keys",),
-    "cluster.cli.backup": ("backup", "restore"),
-    "cluster.cli.kubernetes": ("kubernetes",),
-    "cluster.cli.bench": ("bench", "soak"),
-    "cluster.cli.drill": ("drill", "capacity", "pressure"),
-}
-"""Modules of the other commands, imported only when needed: importing all takes a third of a second."""
+class _Entry(NamedTuple):
+    """A command, as far as it is known without importing it: all commands together take a second.
+
+    Attributes:
+        module: below `cluster.cli`; empty for this one.
+        systems: the operating systems on which it works; None for all.
+    """
+
+    module: str
+    summary: str = ""
+    systems: frozenset[str] | None = None
 
 
 HELP_SECTIONS = {
     "Run and grade programs": {
-        "run": "Compile and run Java source files on the cluster.",
-        "test": "Run the tests of a project on the cluster.",
-        "grade": "Grade submissions with the tests in the folder ASSIGNMENT.",
-        "runtimes": "Show the JDKs and libraries that programs can use.",
-        "mcp": "Let an assistant run Java on the cluster.",
+        "run": _Entry("run", "Compile and run Java source files on the cluster."),
+        "test": _Entry("testing.command", "Run the tests of a project on the cluster."),
+        "grade": _Entry("grade", "Grade submissions with the tests in the folder ASSIGNMENT."),
+        "runtimes": _Entry("status", "Show the JDKs and libraries that programs can use."),
+        "mcp": _Entry("mcp", "Let an assistant run Java on the cluster."),
     },
     "Publish and solve exercises": {
-        "new": "Write a small exercise that you can change and publish.",
-        "publish": "Publish ASSIGNMENT as an exercise, so that students get their result at once.",
-        "exercises": "Manage published exercises.",
-        "courses": "Manage courses: the students and the exercises of a term.",
-        "submit": "Submit the project in FOLDER, one source or an archive to the exercise at LINK, and "
-        "print the result.",
+        "new": _Entry("new", "Write a small exercise that you can change and publish."),
+        "publish": _Entry(
+            "exercises.publish",
+            "Publish ASSIGNMENT as an exercise, so that students get their result at once.",
+        ),
+        "exercises": _Entry("exercises.teacher", "Manage published exercises."),
+        "courses": _Entry("exercises.courses", "Manage courses: the students and the exercises of a term."),
+        "submit": _Entry(
+            "exercises.submit",
+            "Submit the project in FOLDER, one source or an archive to the exercise at LINK, and "
+            "print the result.",
+        ),
     },
     "Manage a cluster on this host": {
-        "up": "Start a cluster on this host.",
-        "status": "Show every node's process, state and faults, the cluster's health, and long and "
-        "waiting jobs.",
-        "logs": "Print the end of a node's log.",
-        "kill": "Kill a node of the local cluster, or send it another signal.",
-        "start": "Start stopped nodes of the local cluster.",
-        "down": "Stop the cluster on this host.",
-        "install-jdk": "Install a JDK on this host.",
-        "doctor": "Check whether this host can run a cluster.",
+        "up": _Entry("up", "Start a cluster on this host.", LINUX),
+        "status": _Entry(
+            "status",
+            "Show every node's process, state and faults, the cluster's health, and long and waiting jobs.",
+        ),
+        "logs": _Entry("status", "Print the end of a node's log."),
+        "kill": _Entry("cluster", "Kill a node of the local cluster, or send it another signal.", LINUX),
+        "start": _Entry("cluster", "Start stopped nodes of the local cluster.", LINUX),
+        "down": _Entry("cluster", "Stop the cluster on this host.", LINUX),
+        "install-jdk": _Entry("install_jdk", "Install a JDK on this host.", LINUX),
+        "doctor": _Entry("doctor", "Check whether this host can run a cluster.", LINUX),
     },
     "Operate production nodes": {
-        "init": "Make the files that a node needs for its first start.",
-        "check-config": "Check a node.yml, and print every problem.",
-        "node": "Run one node in the foreground.",
-        "keys": "Make, list and revoke the tokens of a gateway's clients.",
-        "drain": "Let a node finish its jobs, and take no more.",
-        "voters": "Show the peers that vote, or change them.",
-        "backup": "Copy a gateway's jobs, uploads and exercises to a file.",
-        "restore": "Replace a stopped gateway's job store by a backup.",
+        "init": _Entry("", "Make the files that a node needs for its first start.", LINUX),
+        "check-config": _Entry("", "Check a node.yml, and print every problem."),
+        "node": _Entry("", "Run one node in the foreground.", LINUX),
+        "keys": _Entry("keys", "Make, list and revoke the tokens of a gateway's clients.", POSIX),
+        "drain": _Entry("drain", "Let a node finish its jobs, and take no more.", POSIX),
+        "voters": _Entry("voters", "Show the peers that vote, or change them.", POSIX),
+        "backup": _Entry("backup", "Copy a gateway's jobs, uploads and exercises to a file.", LINUX),
+        "restore": _Entry("backup", "Replace a stopped gateway's job store by a backup.", LINUX),
     },
     "Other commands": {
-        "help": "Show the options and examples of a command.",
-        "completion": "Print a script that completes commands in a shell.",
-        "schema": "Print the JSON Schema of assignment.yml or node.yml.",
-        "version": "Print the version of this software and of its protocol.",
+        "help": _Entry("", "Show the options and examples of a command."),
+        "completion": _Entry("status", "Print a script that completes commands in a shell."),
+        "schema": _Entry("schema", "Print the JSON Schema of assignment.yml or node.yml."),
+        "version": _Entry("", "Print the version of this software and of its protocol."),
     },
 }
-"""The commands by audience, with their summaries. `--help` would need a second to import all docstrings."""
+"""The commands by audience."""
 
 RARE_COMMANDS = {
-    "To benchmark and test a cluster": ("bench", "soak", "drill", "capacity", "pressure"),
-    "For the Helm chart": ("kubernetes",),
+    "To benchmark and test a cluster": {
+        **dict.fromkeys(("bench", "soak"), _Entry("bench", systems=LINUX)),
+        **dict.fromkeys(("drill", "capacity", "pressure"), _Entry("drill", systems=LINUX)),
+    },
+    "For the Helm chart": {"kubernetes": _Entry("kubernetes", systems=LINUX)},
 }
 """The commands that `--help` only names."""
 
-
-PLATFORMS = {
-    **dict.fromkeys(("keys", "drain", "voters"), POSIX),
-    **dict.fromkeys(("up", "down", "kill", "start", "node", "init", "install-jdk", "kubernetes"), LINUX),
-    **dict.fromkeys(("bench", "soak", "drill", "capacity", "pressure"), LINUX),
-    **dict.fromkeys(("backup", "restore", "doctor"), LINUX),
-}
-"""The operating systems of the commands that do not work on all of them."""
-
+ENTRIES = ChainMap(*HELP_SECTIONS.values(), *RARE_COMMANDS.values())
 
 VERSION_LINE = f"javacluster {__version__} (protocol {PROTOCOL_VERSION})"
 
@@ -149,26 +139,29 @@ class Commands(Group):
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         """Name every command."""
-        return sorted(chain(super().list_commands(ctx), *LAZY_COMMANDS.values()))
+        return sorted(ENTRIES)
 
     def load_command(self, ctx: click.Context, name: str) -> click.Command | None:
         """Import the module of a command that is asked for; it may need what other systems lack."""
-        if _describe_need(name):
-            return _unsupported_command(name)
-        for module, names in LAZY_COMMANDS.items():
-            if name in names:
-                gc.set_threshold(GC_THRESHOLD)
-                commands: tuple[click.Command, ...] = importlib.import_module(module).COMMANDS
-                return next(command for command in commands if command.name == name)
-        return super().load_command(ctx, name)
+        entry = ENTRIES.get(name, _Entry(""))
+        if _describe_need(entry):
+            return _unsupported_command(name, entry)
+        if not entry.module:
+            return super().load_command(ctx, name)
+        gc.set_threshold(GC_THRESHOLD)
+        defined = vars(importlib.import_module(f"{__name__}.{entry.module}")).values()
+        return next(each for each in defined if isinstance(each, click.Command) and each.name == name)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """List the commands by audience."""
         width = max(map(len, self.list_commands(ctx)))
-        for title, summaries in HELP_SECTIONS.items():
+        for title, entries in HELP_SECTIONS.items():
             with formatter.section(title):
                 formatter.write_dl(
-                    [(f"{name:{width}}", _describe_need(name) or text) for name, text in summaries.items()]
+                    [
+                        (f"{name:{width}}", _describe_need(each) or each.summary)
+                        for name, each in entries.items()
+                    ]
                 )
         formatter.write_paragraph()
         for purpose, names in RARE_COMMANDS.items():
@@ -200,17 +193,17 @@ def _describe_error(ctx: click.Context, error: ClusterError) -> str:
     return f"{error.fact}: {advice}" if advice else str(error)
 
 
-def _describe_need(name: str) -> str:
+def _describe_need(entry: _Entry) -> str:
     """Return which operating system a command needs, or an empty text if it works on this one."""
-    return "" if system() in PLATFORMS.get(name, {system()}) else f"Needs {names_of(PLATFORMS[name])}."
+    return f"Needs {names_of(entry.systems)}." if entry.systems and system() not in entry.systems else ""
 
 
-def _unsupported_command(name: str) -> click.Command:
+def _unsupported_command(name: str, entry: _Entry) -> click.Command:
     """Return a command that says which operating system the one with this name needs."""
     return click.Command(
         name,
-        callback=lambda: require(PLATFORMS[name], f"`javacluster {name}`"),
-        help=_describe_need(name),
+        callback=lambda: require(entry.systems or LINUX, f"`javacluster {name}`"),
+        help=_describe_need(entry),
         context_settings={"ignore_unknown_options": True, "allow_extra_args": True},
     )
 

@@ -110,6 +110,3 @@ def _lock_out_node(state: Path) -> Iterator[None]:
                 "the gateway is running: stop it with `systemctl stop javacluster` or `javacluster down`"
             ) from None
         yield
-
-
-COMMANDS = (backup, restore)

@@ -266,6 +266,3 @@ def soak_(ctx: click.Context, jobs: int, every: int, seed: int) -> None:
     if done.wrong or done.grown:
         ctx.exit(EXIT_GROWN)
     click.echo("flat")
-
-
-COMMANDS = (bench, soak_)

@@ -88,6 +88,3 @@ def start(directory: Path, nodes: tuple[int, ...]) -> None:
 def nodes_of(cluster: LocalCluster, nodes: tuple[int, ...] | list[int]) -> str:
     """Return the names of these nodes."""
     return ", ".join(map(cluster.layout.name, nodes))
-
-
-COMMANDS = (down, kill, start)

@@ -82,6 +82,3 @@ def _build_repair_script(findings: Sequence[Finding]) -> str:
     scripts = [build_install_script(packages)] if packages else []
     scripts += [finding.script for finding in findings]
     return " && ".join(filter(None, scripts))
-
-
-COMMANDS = (doctor,)

@@ -125,6 +125,3 @@ def _describe(state: DrainState) -> str:
     if not state.leading:
         return jobs
     return f"{jobs}; it still leads{'' if state.has_successor else ', as no other peer can take over'}"
-
-
-COMMANDS = (drain,)

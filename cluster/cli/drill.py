@@ -225,6 +225,3 @@ def pressure(ctx: click.Context, factor: float, seconds: float, base_port: int, 
     click.echo(format_json(measured) if as_json else "\n".join(format_lines(measured)))
     if measured.broken():
         ctx.exit(EXIT_VIOLATION)
-
-
-COMMANDS = (drill, capacity, pressure)

@@ -342,9 +342,6 @@ def _grade_all(
             raise Unavailable(f"interrupted: {count}; run the same command again to continue") from None
 
 
-COMMANDS = (grade,)
-
-
 def _print_outputs(assignment: Assignment) -> None:
     """Print the class that all tests start, and each input with the output that the solution has given it."""
     if main_class := assignment.settings.common_main_class:

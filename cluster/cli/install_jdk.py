@@ -52,6 +52,3 @@ def install_jdk(release: int | None, url: str | None, sha256: str | None, into: 
         f"to offer it:            {up}\n"
         f"to make it the default: {up} --set java.default={release}"
     )
-
-
-COMMANDS = (install_jdk,)

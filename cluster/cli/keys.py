@@ -237,6 +237,3 @@ def _write(file: Path, content: tuple[Token, ...]) -> None:
         replace_file(file, tokens.render(content).encode(), MODE)
     except OSError as error:
         raise EnvironmentFault(f"{file}: can't be written: {error.strerror or error}") from error
-
-
-COMMANDS = (keys,)

@@ -91,6 +91,3 @@ def node(ctx: click.Context, release: str, name: str, address: str, output: Path
 def _describe_pod(release: str, name: str, address: str, output: Path, members: Path) -> Pod:
     peers = read_peer_count(members).listed
     return Pod(parse_release(release, peers), name, address, output, members)
-
-
-COMMANDS = (kubernetes,)

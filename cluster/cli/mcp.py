@@ -106,6 +106,3 @@ class _Gateway:
             raise JobError(error.detail) from error
         finally:
             cancellation.cancel()
-
-
-COMMANDS = (mcp,)

@@ -80,6 +80,3 @@ def _write(files: Mapping[str, bytes], folder: Path) -> None:
         raise EnvironmentFault(
             f"{error.filename or folder}: {error.strerror}: name another folder"
         ) from error
-
-
-COMMANDS = (new,)

@@ -576,6 +576,3 @@ def _format_timing(result: ProgramResult) -> str:
     times = f"queue {result.queue_s:.3f} s, compile {compiled:.3f} s, run {ran:.3f} s"
     cached = f" (cached times, measured {result.age_s:.0f} s ago)" if result.cached else ""
     return f"{result.verdict}, {where}: {times}, {memory} MiB{cached}{started}, job {result.job}"
-
-
-COMMANDS = (run,)

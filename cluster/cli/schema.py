@@ -27,6 +27,3 @@ def schema(file: str) -> None:
     `# yaml-language-server: $schema=./.node.schema.json`.
     """
     click.echo(render_schema(file), nl=False)
-
-
-COMMANDS = (schema,)

@@ -299,9 +299,6 @@ def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
         echo_aligned([("LIBRARY", "VERSION", "PACKAGES"), *libraries])
 
 
-COMMANDS = (status, logs, runtimes, completion)
-
-
 # Follows the log of a node that only a gateway can reach.
 #
 # A gateway streams its own log alone. Of another node's log the end is fetched each second.

@@ -318,6 +318,3 @@ def find_command() -> str:
 def _relative_path(path: Path) -> str:
     """Return a path relative to the current directory if it lies below it, else unchanged."""
     return str(path.relative_to(Path.cwd())) if path.is_relative_to(Path.cwd()) else str(path)
-
-
-COMMANDS = (up,)

@@ -112,6 +112,3 @@ def _find_local_node(directory: Path) -> str:
 
 def _print_voters(info: VotersInfo) -> None:
     click.echo(f"voters: {', '.join(map(str, info.ids))}")
-
-
-COMMANDS = (voters,)

@@ -305,6 +305,3 @@ def delete(target: CourseTarget, *, yes: bool) -> None:
         question = f"Delete {course.name} and the attempts of its {students}? This can't be undone."
         click.confirm(shown(question), abort=True)
     click.echo(shown(f"deleted {target.cluster.courses.delete(course.id).name}"))
-
-
-COMMANDS = (courses,)

@@ -338,6 +338,3 @@ def _report_namesakes(cluster: Exercises, name: str) -> Iterator[str]:
                 f"{name} is a new exercise beside {other.name}. For a new version of that one, delete this, "
                 f"and pass --name {shlex.quote(other.name)}"
             )
-
-
-COMMANDS = (publish,)

@@ -265,6 +265,3 @@ def _check_size(path: Path, files: Collection[Path]) -> None:
     raise JobError(
         f"{path}: the files have {excess}: name the exercise's own folder. {describe_largest(files)}"
     )
-
-
-COMMANDS = (submit,)

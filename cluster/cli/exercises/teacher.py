@@ -139,6 +139,3 @@ def revoke(target: Target, course: str | None, student: str | None) -> None:
     for each in target.find_students(student, course):
         target.exercises.revoke(target.exercise.id, each.number)
         click.echo(shown(f"revoked {target.name_student(each)}"))
-
-
-COMMANDS = (exercises,)

@@ -190,9 +190,6 @@ def _watch(folder: Path, report: Path | None, run_once: Callable[[], bool]) -> N
         click.clear()
 
 
-COMMANDS = (run_tests,)
-
-
 def encode_report(name: str, tests: Sequence[UnitTestResult], errors: Sequence[str] = ()) -> bytes:
     """Return one `testsuite` with all tests.
 

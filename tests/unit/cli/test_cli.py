@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import subprocess
 import sys
 from itertools import chain
@@ -13,7 +12,7 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from cluster.cli import HELP_SECTIONS, LAZY_COMMANDS, main
+from cluster.cli import ENTRIES, HELP_SECTIONS, main
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.version import PROTOCOL_VERSION, __version__
 from tests.support.cli import invoke
@@ -78,9 +77,10 @@ def test_help_shows_every_summary_in_full(width: int) -> None:
         assert name + "".join(main.get_command(context, name).get_short_help_str(200).split()) in shown
 
 
-def test_every_command_of_a_module_is_offered() -> None:
-    for module, names in LAZY_COMMANDS.items():
-        assert {command.name for command in importlib.import_module(module).COMMANDS} == set(names)
+def test_every_listed_command_is_in_its_module() -> None:
+    context = click.Context(main)
+    assert [main.get_command(context, name).name for name in ENTRIES] == [*ENTRIES]
+    assert main.commands.keys() <= ENTRIES.keys()
 
 
 NODE = """

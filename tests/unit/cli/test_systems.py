@@ -12,7 +12,7 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from cluster.cli import LAZY_COMMANDS, PLATFORMS, main
+from cluster.cli import main
 from cluster.cli.systems import make_printable
 from cluster.client import token_of_environment
 from cluster.client.address import normalize_url
@@ -38,8 +38,7 @@ def test_a_command_that_needs_linux_says_so(
 def test_help_lists_all_commands_on_every_system(monkeypatch: pytest.MonkeyPatch) -> None:
     context = click.Context(main)
     listed = main.list_commands(context)
-    assert set(PLATFORMS) < set(listed)
-    assert {name for names in LAZY_COMMANDS.values() for name in names} < set(listed)
+    assert {"run", "up", "node", "drill"} < set(listed)
     monkeypatch.setattr(sys, "platform", "win32")
     shown = CliRunner().invoke(main, ["--help"]).stdout
     assert [name for name in listed if not re.search(rf"\n  {name} | {name}[,.]", shown)] == []
