@@ -17,7 +17,6 @@ import importlib
 import importlib.util
 import os
 from collections import ChainMap
-from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
