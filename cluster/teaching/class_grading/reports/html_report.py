@@ -256,9 +256,9 @@ def _sources(
         remaining -= len(text)
         file = name.rpartition("/")[2]
         yield '<pre class="source">'
-        for at, line in enumerate(text.rstrip().split("\n"), 1):
+        for at, line in enumerate(_escape(text.rstrip()).split("\n"), 1):
             tag = "mark" if f"({file}:{at})" in traces or f"{name}:{at}:" in grade.compiler else "span"
-            yield f"<{tag}>{_escape(line)}</{tag}>\n{findings.get((name, at), '')}"
+            yield f"<{tag}>{line}</{tag}>\n{findings.get((name, at), '')}"
         yield "</pre>"
 
 

@@ -12,6 +12,7 @@ results: after the last retry, `tasks.job_queue` gives it the inconclusive verdi
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
 
 import attrs
 from msgspec.structs import replace
@@ -70,8 +71,11 @@ def _score_unit(rubric: Rubric, item: Item, result: UnitResult | None, job: Prog
         share = result.invocations_passed / max(item.invocations, result.invocations or 0)
     if verdict == Verdict.ABORTED and rubric.assignment.scheme and rubric.groups:
         share = 1.0  # a command of Classroom succeeds, because its tool counts the test as skipped
-    test = attrs.evolve(
-        _create_test(item, verdict, share, result.message),
+    test = _create_test(
+        item,
+        verdict,
+        share,
+        result.message,
         expected=result.expected,
         actual=result.actual,
         trace=result.trace,
@@ -169,9 +173,9 @@ def _score_case(item: Item, run: CaseResult) -> Test:
     share = _choose_share(run.verdict)
     if share is not None and run.points is not None and run.points_max:  # a checker may give partial points
         share = run.points / run.points_max
-    test = _create_test(item, run.verdict, share, run.message)
     stack = run.stderr if run.verdict == Verdict.RUNTIME_ERROR else run.stack or ""
-    return attrs.evolve(test, stdout=run.stdout, wall_s=run.wall_s, cpu_s=run.cpu_s, stack=stack)
+    times = {"wall_s": run.wall_s, "cpu_s": run.cpu_s}
+    return _create_test(item, run.verdict, share, run.message, stdout=run.stdout, stack=stack, **times)
 
 
 def _list_runs(jobs: Iterable[ProgramOutcome]) -> Iterator[CaseResult]:
@@ -193,6 +197,6 @@ def _shows_input(assignment: Assignment, case: Case, test: Test) -> bool:
     return has_run and not assignment.interactor
 
 
-def _create_test(item: Item, verdict: Verdict, share: float | None, message: str) -> Test:
-    test = Test(item.name, item.key, verdict, share, item.points, item.group, message)
-    return attrs.evolve(test, hidden=item.hidden, visibility=item.visibility)
+def _create_test(item: Item, verdict: Verdict, share: float | None, message: str, **details: Any) -> Test:
+    details |= {"hidden": item.hidden, "visibility": item.visibility}
+    return Test(item.name, item.key, verdict, share, item.points, item.group, message, **details)
