@@ -53,6 +53,11 @@ def list_class_path(sources: Mapping[Path, str]) -> list[Path]:
     return [_CURRENT, *_list_source_roots(sources), *_list_resource_roots(sources)]
 
 
+def list_packages(sources: Iterable[str]) -> list[str]:
+    """Return the folders on the class path from which the sources' relative resources start."""
+    return sorted({"", *(read_declarations(text).folder for text in sources)})[:FILES_MAX]
+
+
 def list_data(root: Path, path: str) -> list[str]:
     """Return a data file, or the visible ones below a folder, by their paths from a root."""
     return [entry for entry in _list_tree(root, path) or [path] if _is_data(root / entry)]
@@ -120,8 +125,7 @@ class _Search:
         self._paths = _normalize(texts.read)
         self._likely = set(_normalize(text for text in texts.read if text in texts.certain or "/" in text))
         self._uses_files = uses_files(sources)
-        packages = {read_declarations(text).folder for text in sources} if texts.reads_resources else set()
-        self._starts = sorted({"", *packages})[:FILES_MAX]
+        self._starts = list_packages(sources if texts.reads_resources else ())
         self._subfolders: list[str] = []
         self._computed: list[str] = []
         """The files that were found by a part of their path."""

@@ -1,4 +1,4 @@
-"""Says how to send the files that a program has missed on the cluster, although they exist here."""
+"""Says how to send the files and classes that a program has missed, although they exist here."""
 
 from __future__ import annotations
 
@@ -7,86 +7,119 @@ import posixpath
 import re
 import shlex
 import subprocess
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import product
 from pathlib import Path
 
-from cluster.api.schemas import FILES_MAX, ProgramResult
-from cluster.cli.data_finder import list_data, uses_files
+from cluster.api.schemas import FILES_MAX, SOURCE_ENDING, ProgramResult
+from cluster.cli.data_finder import find_source_root, list_class_path, list_data, list_packages, uses_files
 from cluster.cli.data_selection import is_sendable, is_visible
-from cluster.cli.program_forms import Form
+from cluster.cli.program_forms import Form, ProgramForms
 from cluster.cli.sources import common_names
+from cluster.formatting import abbreviate, shown
+from cluster.projects.data_files import list_mentioned_files
+from cluster.source.declarations import list_classes
 from cluster.wire.jobs import Verdict
 
-SCANNED_MAX = 65_536
+_SCANNED_MAX = 65_536
 """Characters that are searched for names, of the input and at the end of each output."""
-_NAMES_SHOWN = 3
+_UNSENDABLE_SHOWN = 3
 _WORDS_MAX = 500
-
-_WORD = re.compile(r"[\w./-]+")
-_EXTENSION = re.compile(r"\w\.[A-Za-z]\w{0,9}\Z")
 
 # The JDK's exceptions, whether they are uncaught or printed. A match counts only if the file exists here.
 _NOT_FOUND = re.compile(
     r"^(.{1,400}) \(No such file or directory\)|NoSuchFileException: (.{1,255})", re.MULTILINE
 )
+_CLASS_NOT_FOUND = re.compile(r"ClassNotFoundException: (\w{1,255}(?:\.\w{1,255}){0,20})")
 
 
 def explain_missing_data(
-    result: ProgramResult, form: Form, files: Sequence[Path], arguments: Sequence[str], stdin: bytes
+    result: ProgramResult,
+    form: Form,
+    forms: ProgramForms,
+    arguments: Sequence[str],
+    stdin: bytes,
+    *,
+    is_protected: bool,
 ) -> list[str]:
-    """Return hints for the files that the program has probably missed.
+    """Return hints for the files and resources that the program has probably missed.
 
     Args:
-        files: those that the command line has sent.
         arguments: the command line after `javacluster run`.
         stdin: the program's input, in which a user may have named a file.
+        is_protected: the program is somebody else's, and must not choose among the resources.
     """
     if not (result.runs or result.unit_tests):
         return []
     sent = {*(form.program.files or ()), *form.texts}
     names = [*_read_exceptions(result), *form.found.withheld]
     if uses_files(form.texts.values()):
-        lines = stdin[:SCANNED_MAX].decode(errors="replace").splitlines()[:FILES_MAX]
+        lines = stdin[:_SCANNED_MAX].decode(errors="replace").splitlines()[:FILES_MAX]
         names += [name for line in lines if os.path.exists(name := line.strip())]
-    names += filter(os.path.isfile, list_indirect_names(result, form))
+    resources = {}
+    if _may_have_failed(result):
+        indirect = list_mentioned_files(form.added.values())[:_WORDS_MAX]
+        names += filter(os.path.isfile, filter(is_sendable, indirect))
+        typed = list_mentioned_files([stdin])[:_WORDS_MAX]
+        resources = {} if is_protected else _find_resources([*typed, *indirect], form, forms)
     hints = []
     additions: dict[str, Path] = {}
     for name in dict.fromkeys(map(posixpath.normpath, names)):
-        places = [Path(name), *(file.parent / name for file in files[:1])]
+        places = [Path(name), *(file.parent / name for file in forms.files[:1])]
         may_be_folder = name in form.found.withheld or _is_missed_folder(name, sent)
         exists = os.path.exists if may_be_folder else os.path.isfile
         if name in sent or (local := next(filter(exists, places), None)) is None:
             continue
-        if not is_sendable(name):
+        if is_sendable(name):
+            additions[name] = local
+        else:
             hints.append(_explain_unsendable(name))
-            continue
-        additions[name] = local
-    del hints[_NAMES_SHOWN:]
-    if additions:
-        hints.append(_explain_additions(additions, files, arguments))
-    return hints
+    paths = common_names([Path(os.path.abspath(file)) for file in (*additions.values(), *forms.files)])
+    moved = [f'"{name}" as "{path}"' for name, path in zip(additions, paths, strict=False) if name != path]
+    change = f"open {', '.join(moved)}, and " if moved else ""
+    return [*hints[:_UNSENDABLE_SHOWN], *_describe(additions | resources, arguments, change)]
 
 
-def list_indirect_names(result: ProgramResult, form: Form) -> list[str]:
-    """Return the file names in the data files of a program that may have missed one."""
-    if not may_have_failed(result):
+def _find_resources(names: Sequence[str], form: Form, forms: ProgramForms) -> dict[str, Path]:
+    """Return the unsent files that have these names on the class path, but not in the current folder."""
+    names = [name for name in names if is_sendable(name) and not os.path.isfile(name)]
+    roots = list_class_path(form.origins.texts) if names else []
+    sent = set(map(os.path.abspath, forms.list_files(form)))
+    missed: dict[str, Path] = {}
+    for name, root, package in product(names, roots, list_packages(form.texts.values())):
+        file = root / package / name
+        if os.path.isfile(file) and os.path.abspath(file) not in sent and is_visible(root, package + name):
+            missed.setdefault(name, file)
+    return missed
+
+
+def explain_missing_classes(result: ProgramResult, form: Form, arguments: Sequence[str]) -> list[str]:
+    """Return a hint for the classes that `Class.forName` has missed, if their sources are here."""
+    names = set(_CLASS_NOT_FOUND.findall("\n".join(_list_outputs(result)))[:FILES_MAX])
+    if not names:
         return []
-    texts = [data[:SCANNED_MAX] for data in form.added.values() if b"\0" not in data]
-    return find_file_names(b"\n".join(texts))
+    names -= list_classes(form.texts.values())
+    roots = {find_source_root(file, text) for file, text in form.origins.texts.items()}
+    missed = {}
+    for name, root in product(sorted(names), sorted(roots)):
+        file = root / (name.replace(".", "/") + SOURCE_ENDING)
+        if file.is_relative_to(Path.cwd()):
+            file = file.relative_to(Path.cwd())
+        if os.path.isfile(file):
+            # The next class is probably in the same package. A folder without one may hold anything.
+            missed[name] = file.parent if "." in name else file
+    started = result.compilation.main_class if result.compilation and result.runs else ""
+    is_chosen = any(word.startswith("--main-class") for word in arguments)
+    # An added class may have a `main` too.
+    options = ["--main-class", started] if started and not is_chosen else []
+    return _describe(missed, [*options, *arguments])
 
 
-def find_file_names(data: bytes) -> list[str]:
-    """Return the words with an extension at the start of a text, as relative paths."""
-    words = _WORD.findall(data[:SCANNED_MAX].decode(errors="replace"))
-    paths = dict.fromkeys(posixpath.normpath(word).lstrip("/") for word in words)
-    return [path for path in paths if _EXTENSION.search(path) and is_sendable(path)][:_WORDS_MAX]
-
-
-def may_have_failed(result: ProgramResult) -> bool:
+def _may_have_failed(result: ProgramResult) -> bool:
     """Whether a program has failed, has printed an exception, or has windows, which omit images silently."""
     if result.verdict is not Verdict.OK or any(run.windows for run in result.runs):
         return True
-    return any("Exception" in text for text in list_outputs(result))
+    return any("Exception" in text for text in _list_outputs(result))
 
 
 def _is_missed_folder(name: str, sent: set[str]) -> bool:
@@ -96,16 +129,16 @@ def _is_missed_folder(name: str, sent: set[str]) -> bool:
     return not sent.issuperset(list_data(Path(), name))
 
 
-def list_outputs(result: ProgramResult) -> list[str]:
+def _list_outputs(result: ProgramResult) -> list[str]:
     """Return the ends of the texts in which a program may have printed an exception."""
     texts = [text for run in result.runs for text in (run.stderr, run.stdout)]
     texts += [test.trace for test in result.unit_tests or ()]
-    return [text[-SCANNED_MAX:] for text in texts]
+    return [text[-_SCANNED_MAX:] for text in texts]
 
 
 def _read_exceptions(result: ProgramResult) -> Iterator[str]:
     """Yield the possible file names in the messages of exceptions, which any text may precede."""
-    for text in list_outputs(result):
+    for text in _list_outputs(result):
         for before, after in _NOT_FOUND.findall(text)[:FILES_MAX]:
             words = before.split(" ")
             yield from (" ".join(words[start:]) for start in range(len(words)) if before)
@@ -124,11 +157,6 @@ def _explain_unsendable(name: str) -> str:
     )
 
 
-def format_path(path: Path) -> str:
-    """Return a path as an argument that is no option."""
-    return f"./{path}" if str(path).startswith("-") else str(path)
-
-
 def format_command(arguments: Sequence[str], additions: Sequence[str]) -> str:
     """Return the command line of `javacluster run` with further words before the program's arguments."""
     end = arguments.index("--") if "--" in arguments else len(arguments)
@@ -136,13 +164,10 @@ def format_command(arguments: Sequence[str], additions: Sequence[str]) -> str:
     return subprocess.list2cmdline(words) if os.name == "nt" else shlex.join(words)
 
 
-def _explain_additions(additions: dict[str, Path], files: Sequence[Path], arguments: Sequence[str]) -> str:
-    """Return the hint with the command line that also sends these files."""
-    places = common_names([Path(os.path.abspath(file)) for file in (*additions.values(), *files)])
-    moved = [
-        f'"{name}" as "{place}"' for name, place in zip(additions, places, strict=False) if name != place
+def _describe(missed: Mapping[str, Path], arguments: Sequence[str], change: str = "") -> list[str]:
+    """Return the hint with the command line that also sends these files, if there are any."""
+    paths = [
+        f"./{path}" if str(path).startswith("-") else str(path) for path in dict.fromkeys(missed.values())
     ]
-    command = format_command(arguments, [format_path(path) for path in additions.values()])
-    listed = ", ".join(list(additions)[:_NAMES_SHOWN]) + (", …" if len(additions) > _NAMES_SHOWN else "")
-    change = f"open {', '.join(moved)}, and " if moved else ""
-    return f"hint: the program did not get {listed}. To send it, {change}use:\n  {command}"
+    hint = f"hint: the program did not get {abbreviate(list(missed))}. To send it, {change}use:"
+    return [shown(f"{hint}\n  {format_command(arguments, paths)}")] if missed else []

@@ -42,9 +42,8 @@ from cluster.cli.file_copies import replace_copies
 from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
-from cluster.cli.missing_data import explain_missing_data
+from cluster.cli.missing_data import explain_missing_classes, explain_missing_data
 from cluster.cli.missing_jars import explain_missing_jars
-from cluster.cli.missing_resources import explain_missing_classes, explain_missing_resources
 from cluster.cli.options import directory_option, gateway_option, local_cluster
 from cluster.cli.pictures import list_pictures, save_pictures
 from cluster.cli.program_forms import DataSearch, Form, ProgramForms, has_piped_source
@@ -336,10 +335,11 @@ def _explain(
     compiler_text = result.compilation.text if result.compilation else ""
     fallback = unread_build_hint(forms.files, given, compiler_text)
     print_hints(result, partial(_restore_file_name, sources=single), fallback)
-    missing = explain_missing_data(result, form, forms.files, command_line, program_input)
+    missing = explain_missing_data(
+        result, form, forms, command_line, program_input, is_protected=is_protected
+    )
     if not is_protected:  # a submission's jar could manipulate the tests
         missing += explain_missing_jars(result, form, forms.sources, command_line)
-        missing += explain_missing_resources(result, form, forms, command_line, program_input)
     missing += explain_missing_classes(result, form, command_line)
     for hint in (*explain_limit(result), *explain_file_name(result, form.texts), *missing):
         click.echo(hint, err=True)

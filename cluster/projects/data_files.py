@@ -33,6 +33,7 @@ _SEPARATOR = re.compile(r"[/\\:]")
 _TEXT_START = 16 * 1024
 """Bytes of an input that are searched for names of files."""
 _TOKEN = re.compile(r"""[^\s"',;=<>|]+""")
+_EXTENSION = re.compile(r"\w\.[A-Za-z]\w{0,9}\Z")
 _LETTERS = re.compile(r"[^\W\d_]+")
 _WORD = re.compile(r"[^\W\d_]+|.")
 _PLACEHOLDER = re.compile(r"[%*?{]")
@@ -63,6 +64,12 @@ def list_words(content: bytes) -> set[str]:
     """Return the lines and words with which an input begins."""
     text = content[:_TEXT_START].decode(errors="replace")
     return {*map(str.strip, text.splitlines()), *_TOKEN.findall(text)}
+
+
+def list_mentioned_files(contents: Iterable[bytes]) -> list[str]:
+    """Return the words with an extension in the texts among some inputs, as relative paths."""
+    words = {word for content in contents if b"\0" not in content for word in list_words(content)}
+    return sorted(filter(_EXTENSION.search, NamedPaths(words, ()).spelled))
 
 
 class NamedPaths:

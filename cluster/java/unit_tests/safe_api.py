@@ -187,6 +187,14 @@ _TABLE: allowlist.Table = (
     ("java/net", "URL", only("getFile getPath openStream toExternalForm toString toURI")),
     ("java/net", "URI", all_but("toURL")),
     ("java/net", "URLDecoder URLEncoder", ALL),
+    # Sockets reach only the sandbox's loopback. Not their factories, which the tests' sockets would use too.
+    (
+        "java/net",
+        "InetAddress InetSocketAddress ServerSocket Socket",
+        only(r"""<init> accept bind close connect get(ByName|HostAddress|HostName|LocalHost|LoopbackAddress)
+            get(Inet|RemoteSocket)?Address get(In|Out)putStream get(Local)?Port is(Bound|Closed|Connected)
+            set(KeepAlive|ReuseAddress|SoTimeout|TcpNoDelay) shutdown(In|Out)put"""),
+    ),
     # An HTTP client, which tests mock or answer on loopback. Not proxies, authenticators and TLS settings.
     (
         "java/net/http",
