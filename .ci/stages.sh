@@ -89,7 +89,8 @@ clean_up_job() {
 
 print_stages() {
   touch "${work:?}/stages"
-  awk -F '\t' 'BEGIN { format = "%-8s %-45s %8s %8s  %s\n"; printf "\n" format, "job", "stage", "wall, s", "CPU, s", "result" }
-    { printf format, $1, $2, $3, $4, $5; wall += $3; cpu += $4 }
-    END { printf "%-54s %8d %8d\n", "total", wall, cpu }' "$work/stages"
+  awk -F '\t' 'BEGIN { format = "%-8s %-45s %8.1f %8.1f  %s\n"
+      printf "\n%-8s %-45s %8s %8s  %s\n", "job", "stage", "minutes", "of CPU", "result" }
+    { printf format, $1, $2, $3 / 60, $4 / 60, $5; wall += $3; cpu += $4 }
+    END { printf "%-54s %8.1f %8.1f\n", "total", wall / 60, cpu / 60 }' "$work/stages"
 }

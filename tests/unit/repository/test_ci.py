@@ -103,7 +103,7 @@ def checkout(tmp_path):
 
 
 def read_results(checkout):
-    return dict(re.findall(r"(?m)^quick +(\S.*?) +\d+ +\d+  (\S.*)$", checkout.read("output")))
+    return dict(re.findall(r"(?m)^quick +(\S.*?) +\d+\.\d +\d+\.\d  (\S.*)$", checkout.read("output")))
 
 
 def read_checks(checkout):
@@ -119,6 +119,7 @@ def test_run_has_the_readmes_order_and_each_folder_once_and_leaves_nothing(check
     assert sorted(f"tests/{folder}" for folder in folders) == sorted(paths)
     assert checkout.take_targets()[:4] == ["up", "test", "down", "lint"]
     assert "quick: passed\nengine: passed\ncluster: passed\ndeploy: passed\n" in checkout.read("output")
+    assert re.search(r"(?m)^deploy +vagrant up +0\.\d ", checkout.read("build/reports/stages.txt"))
     assert checkout.list_survivors() == []
     assert list((checkout.root / "tmp").iterdir()) == []
 
