@@ -14,9 +14,9 @@ import msgspec
 from cluster.api.authoring import CheckReport, ClassListAsked, Folder, SettingsChange, StatementAsked
 from cluster.api.doubts import Doubt
 from cluster.api.gradebook import CourseStudent
+from cluster.child_pipes import frame
 from cluster.limits import MIB
 
-LENGTH_BYTES = 4
 MESSAGE_BYTES_MAX = 80 * MIB
 """More than the largest version."""
 
@@ -140,5 +140,4 @@ Outcome = Done | InputFault | NoSpace | Crash
 
 def encode_message(message: object) -> bytes:
     """Return a message with its length."""
-    payload = msgspec.msgpack.encode(message)
-    return len(payload).to_bytes(LENGTH_BYTES, "big") + payload
+    return frame(msgspec.msgpack.encode(message))

@@ -5,7 +5,7 @@ import subprocess
 from twisted.internet.error import ProcessDone, ProcessExitedAlready, ProcessTerminated
 from twisted.python.failure import Failure
 
-from cluster.api.reader_messages import LENGTH_BYTES
+from cluster.child_pipes import LENGTH_BYTES
 
 
 class SilentProcess:

@@ -11,17 +11,12 @@ import pickle
 import sys
 from typing import BinaryIO
 
+from cluster.child_pipes import frame, read_frame
 from cluster.java.compile.classfile import run_steps
 from cluster.version import __version__
 
-_LENGTH_BYTES = 4
 _PRELOADED = ("cluster.java.compile.entry_finder", "cluster.java.unit_tests.integrity")
 """The modules of most work, so that no job waits for their import."""
-
-
-def frame(payload: bytes) -> bytes:
-    """Prefix a payload with its length."""
-    return len(payload).to_bytes(_LENGTH_BYTES, "big") + payload
 
 
 def serve(requests: BinaryIO, responses: BinaryIO) -> None:
@@ -30,10 +25,9 @@ def serve(requests: BinaryIO, responses: BinaryIO) -> None:
     while True:
         responses.write(frame(response))
         responses.flush()
-        length = int.from_bytes(requests.read(_LENGTH_BYTES), "big")
-        if not length:
+        if not (request := read_frame(requests)):
             return
-        response = _perform(requests.read(length))
+        response = _perform(request)
 
 
 def _perform(request: bytes) -> bytes:

@@ -8,22 +8,19 @@ from __future__ import annotations
 
 import os
 import pickle
-import sys
 from collections.abc import Callable, Generator
-from contextlib import suppress
 from typing import Any, TypeVar
 
 from twisted.internet.defer import Deferred, DeferredList
-from twisted.internet.error import ProcessExitedAlready
 from twisted.internet.interfaces import IReactorTime
-from twisted.internet.protocol import ProcessProtocol
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
-from cluster.errors import RemoteProtocolError
+from cluster.child_pipes import frame
+from cluster.child_process import ChildProcess
 from cluster.java.compile import inspector_main
 from cluster.java.compile.pool_width import SHRINK_AFTER_S, GrowthBudget
-from cluster.java.vm.protocol import ResponseBuffer
+from cluster.java.vm.protocol import RESPONSE_BYTES_MAX
 from cluster.limits import MIB
 from cluster.version import __version__
 
@@ -46,56 +43,32 @@ Work = Callable[[], Generator[None, None, T]]
 """A pure function with its arguments, which yields between steps. It and its result can be pickled."""
 
 
-class Inspector(ProcessProtocol):
-    """One process.
+class Inspector(ChildProcess):
+    """One process, which is killed if it responds late, or is idle for long."""
 
-    Attributes:
-        ended: fires when the process is reaped.
-    """
-
-    transport: Any
     _log = Logger()
 
     def __init__(self, clock: IReactorTime) -> None:
+        super().__init__(RESPONSE_BYTES_MAX)
         self._clock = clock
-        self._buffer = ResponseBuffer()
         self._stderr = b""
-        self._response: Deferred[bytes] | None = Deferred()
-        self._is_ending = False
-        self.ended: Deferred[None] = Deferred()
+        self._is_busy = True
 
     @property
     def is_idle(self) -> bool:
         """Whether it can take work."""
-        return self._response is None and not self._is_ending
+        return not (self._is_busy or self.is_ending)
 
     def connectionMade(self) -> None:
         """Limit the time of the start."""
         self._timer = self._clock.callLater(RESPONSE_S, self.kill)
+        self.messages.get().addCallback(self._become_idle)
 
     def send(self, request: bytes) -> Deferred[bytes]:
         """Return the response, which is empty after any failure."""
-        self._response = Deferred()
+        self._is_busy = True
         self._timer.reset(RESPONSE_S)
-        self.transport.write(inspector_main.frame(request))
-        return self._response
-
-    def kill(self) -> None:
-        """End the process at once."""
-        self._is_ending = True
-        with suppress(ProcessExitedAlready):
-            self.transport.signalProcess("KILL")
-
-    def outReceived(self, data: bytes) -> None:
-        """Pass a complete response on."""
-        if self._is_ending:
-            return
-        try:
-            for payload in self._buffer.feed(data):
-                self._timer.reset(SHRINK_AFTER_S)
-                self._respond(payload)
-        except RemoteProtocolError:
-            self.kill()
+        return self.exchange(frame(request)).addCallback(self._become_idle)
 
     def errReceived(self, data: bytes) -> None:
         """Keep the end of the error output for the log."""
@@ -103,22 +76,20 @@ class Inspector(ProcessProtocol):
 
     def processEnded(self, reason: Failure) -> None:
         """Fail the current work."""
-        if not self._is_ending:
+        if not self.is_ending:
             why = self._stderr.decode(errors="replace").strip() or reason.getErrorMessage()
             self._log.warn(
                 "an inspector of class files has ended, and the node does its work: {why}", why=why
             )
-        self._is_ending = True
         if self._timer.active():
             self._timer.cancel()
-        self._respond(b"")
-        self.ended.callback(None)
+        super().processEnded(reason)
 
-    def _respond(self, payload: bytes) -> None:
-        response = self._response
-        self._response = None
-        if response is not None:
-            response.callback(payload)
+    def _become_idle(self, response: bytes) -> bytes:
+        self._is_busy = False
+        if not self.is_ending:
+            self._timer.reset(SHRINK_AFTER_S)
+        return response
 
 
 class InspectorPool:
@@ -169,10 +140,8 @@ class InspectorPool:
 
     def _start(self) -> None:
         inspector = Inspector(self._reactor)
-        command = [sys.executable, "-P", "-m", inspector_main.__name__, __version__]
-        environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
         try:
-            self._reactor.spawnProcess(inspector, command[0], command, env=environment)
+            inspector.start(self._reactor, os.environ, "-m", inspector_main.__name__, __version__)
         except OSError as error:
             self._log.warn("no inspector of class files starts, and the node does its work: {why}", why=error)
             return

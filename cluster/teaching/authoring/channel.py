@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import sys
 from typing import BinaryIO
 
 import msgspec
 
-from cluster.api.reader_messages import LENGTH_BYTES, Need, Outcome, Supply, Task, encode_message
+from cluster.api.reader_messages import Need, Outcome, Supply, Task, encode_message
+from cluster.child_pipes import read_frame
 
 
 class Channel:
@@ -32,7 +34,4 @@ class Channel:
         self._outgoing.flush()
 
     def _receive(self) -> bytes:
-        length = int.from_bytes(self._incoming.read(LENGTH_BYTES), "big")
-        if not length:
-            raise SystemExit
-        return self._incoming.read(length)
+        return read_frame(self._incoming) or sys.exit()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import shutil
 import tempfile
 import threading
@@ -20,13 +21,14 @@ from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.logger import Logger
 
 from cluster.api import reader_messages as messages
+from cluster.child_process import ChildProcess
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
 from cluster.gateway.semaphore import FairSemaphore
-from cluster.teaching.exercise_server.readers.process import ReaderProcess
+from cluster.version import __version__
 
 T = TypeVar("T")
 
@@ -41,6 +43,7 @@ SPARE_S = 1800
 
 Supplier = Callable[[messages.Need], Awaitable[messages.Supply]]
 
+_COMMAND = ("-X", "utf8", "-m", "cluster.teaching.authoring", __version__)
 _REMEDY = "use fewer or smaller files and tests, or the command line"
 _STOPPING = "the gateway is stopping: try again"
 
@@ -57,7 +60,7 @@ class Readers:
         self._turns = FairSemaphore(lambda: PROCESSES_MAX)
         self._running: list[Deferred[bytes]] = []
         self._is_stopped = False
-        self._spare: ReaderProcess | None = None
+        self._spare: ChildProcess | None = None
         self._state = context.state_directory
         # Other gateways of this host may share the temporary directory.
         self._prefix = f"javacluster-reader-{hashlib.sha256(bytes(self._state or Path())).hexdigest()[:16]}-"
@@ -119,7 +122,7 @@ class Readers:
         await self._turns.acquire(tenant, 1)
         spare, self._spare = self._spare, None
         try:
-            process = spare if spare and not spare.ended.called else self._spawn()
+            process = spare if spare and not spare.is_ending else self._spawn()
         except Unavailable:
             self._turns.release()
             raise
@@ -131,12 +134,14 @@ class Readers:
             if isinstance(task, messages.CheckFolder):  # a teacher corrects the folder, and checks it again
                 self._reactor.callLater(0, self.prepare_check)
 
-    def _spawn(self, *options: str) -> ReaderProcess:
-        process = ReaderProcess()
+    def _spawn(self, *options: str) -> ChildProcess:
+        """Start a reader without our environment. Its error output is dropped, as it may quote code."""
+        process = ChildProcess(messages.MESSAGE_BYTES_MAX)
+        environment = {name: os.environ[name] for name in ("LD_LIBRARY_PATH",) if name in os.environ}
         directory = ""
         try:
             directory = tempfile.mkdtemp(prefix=self._prefix)
-            process.start(self._reactor, *options, directory)
+            process.start(self._reactor, environment, *_COMMAND, *options, directory)
         except OSError as error:
             _clean_up(directory)
             raise Unavailable(f"the gateway can't start a reader: {error.strerror}", RETRY_S) from error
@@ -144,7 +149,7 @@ class Readers:
         return process
 
     async def _converse(
-        self, tenant: str, process: ReaderProcess, task: messages.Task, supply: Supplier | None
+        self, tenant: str, process: ChildProcess, task: messages.Task, supply: Supplier | None
     ) -> bytes:
         sent: messages.Task | messages.Supply = task
         while payload := await process.exchange(messages.encode_message(sent)):

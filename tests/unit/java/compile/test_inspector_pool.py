@@ -10,8 +10,9 @@ from twisted.internet.error import ProcessTerminated
 from twisted.internet.task import Clock
 from twisted.python.failure import Failure
 
+from cluster.child_pipes import frame
 from cluster.java.compile.classfile import MalformedClass, parsing, run_steps
-from cluster.java.compile.inspector_main import frame, serve
+from cluster.java.compile.inspector_main import serve
 from cluster.java.compile.inspector_pool import INSPECTOR_BYTES, RESPONSE_S, START_AFTER_BYTES, InspectorPool
 from cluster.java.compile.nondeterminism import find_unlisted
 from cluster.java.compile.pool_width import SHRINK_AFTER_S, GrowthBudget
