@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any, Protocol, TypeVar
@@ -16,7 +17,7 @@ import msgspec
 from msgspec import UNSET, UnsetType
 from msgspec.structs import asdict, replace
 
-from cluster.api.schemas import SOURCE_ENDING, DataAsked, RunRequest, TestInput, Uploaded
+from cluster.api.schemas import COPIES_MAX, SOURCE_ENDING, DataAsked, RunRequest, TestInput, Uploaded
 from cluster.errors import JobError
 from cluster.text_files import NotText, text_of
 
@@ -30,6 +31,9 @@ Content = str | DataAsked
 
 Uploads = dict[str, bytes]
 """Contents by their hashes."""
+
+_COPY_MIN = 64
+"""Characters from which a reference is shorter than the content."""
 
 
 class GatewayFeatures(Protocol):
@@ -175,3 +179,27 @@ def _decode_source(name: str, data: bytes) -> str:
         return text_of(data)
     except NotText as error:
         raise JobError(f"{name}: {error}") from error
+
+
+def replace_copies(request: RunRequest) -> RunRequest:
+    """Return a request that sends a data file once, although the program finds it at several paths."""
+    files = request.files or {}
+    copies = _find_copies(files)
+    return replace(request, files={**files, **copies}) if copies else request
+
+
+def _find_copies(files: Mapping[str, Content]) -> dict[str, DataAsked]:
+    originals: dict[Content, str] = {}
+    counts: Counter[str] = Counter()
+    copies = {}
+    for name, content in files.items():
+        text = content if isinstance(content, str) else content.base64 or ""
+        if len(text) < _COPY_MIN or name.endswith(SOURCE_ENDING):
+            continue
+        original = originals.get(content)
+        if original is None or counts[original] == COPIES_MAX:
+            originals[content] = name
+        else:
+            counts[original] += 1
+            copies[name] = DataAsked(copy_of=original)
+    return copies

@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Sequence
+from collections import Counter, deque
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import takewhile
 
-from cluster.api.trace_names import find_names, list_parts
 from cluster.api.trace_values import (
     CHARACTERS_SHOWN,
+    format_key,
     format_value,
     has_identity,
     is_shown_whole,
     list_statics,
+    name_frame,
     quote,
+    shorten_type,
 )
 from cluster.api.traces import TraceState
 from cluster.wire.traces import ObjectKind, TraceChange, TraceEvent, TraceObject, Value
@@ -24,6 +26,9 @@ CHANGES_SHOWN = 10
 """Changes of one array or collection that is too large for that."""
 CONTEXT_SHOWN = 20
 """Unchanged characters before the change of a long text."""
+
+NAMES_MAX = 3
+"""Expressions for one object in the innermost frame."""
 
 
 def list_changes(before: TraceState, after: TraceState) -> list[str]:
@@ -62,7 +67,7 @@ class _Comparison:
             if number in before.objects and number in after.objects
             if number in after.step.changes or before.objects[number] != after.objects[number]
         }
-        for number, names in find_names(after, changed).items():
+        for number, names in _find_names(after, changed).items():
             texts += self._compare_object(names, number)
         return texts
 
@@ -92,7 +97,7 @@ class _Comparison:
             return ""
         if found.kind in {ObjectKind.OBJECT, ObjectKind.OPAQUE}:
             return ""
-        others = find_names(self._after, {value}, ignored=names).get(value, [])
+        others = _find_names(self._after, {value}, ignored=names).get(value, [])
         return f" (same as {others[0]})" if others and "#" not in others[0] else ""
 
     def _compare_object(self, names: list[str], number: int) -> list[str]:
@@ -104,8 +109,8 @@ class _Comparison:
             return whole
         if change := self._after.step.changes.get(number):
             return self._format_change(names, old, new, change) or whole
-        old_parts = list_parts(old, self._before)
-        new_parts = list_parts(new, self._after)
+        old_parts = _list_parts(old, self._before)
+        new_parts = _list_parts(new, self._after)
         parts = [
             self._format_assignment([name + suffix for name in names], part, old_parts.get(suffix))
             for suffix, part in new_parts.items()
@@ -198,3 +203,74 @@ def _format_size(names: Sequence[str], found: TraceObject) -> str:
 
 def _quote_part(text: str, start: int, length: int) -> str:
     return ("..." if start else "") + quote(text, is_cut=start + len(text) < length)
+
+
+def _list_parts(found: TraceObject, state: TraceState) -> dict[str, Value]:
+    """Return an object's values by the suffixes that select them, such as `.next` or `[2]`."""
+    parts = {f".{name}": value for name, value in found.fields.items()}
+    parts |= {f"[{index}]": value for index, value in enumerate(found.elements)}
+    for index, (key, value) in enumerate(found.entries):
+        suffix = f"[{format_key(key, state)}]"
+        parts[f"[entry {index}]" if suffix in parts else suffix] = value  # long keys may look alike
+    return parts
+
+
+def _find_names(state: TraceState, wanted: set[int], ignored: Collection[str] = ()) -> dict[int, list[str]]:
+    """Return the shortest expressions for each wanted object, preferably in the innermost frame.
+
+    A caller's variable follows if it has another name for the object.
+    """
+    if not wanted:
+        return {}
+    innermost = {**state.frames[-1].variables} if state.frames else {}
+    names: dict[int, list[str]] = {}
+    for number, path in _walk(state, innermost | list_statics(state), wanted, ignored):
+        names.setdefault(number, []).append(path)
+    outer = [
+        (name, f"({name_frame(frame)}) {name}", value)
+        for frame in reversed(state.frames[:-1])
+        for name, value in frame.variables.items()
+    ]
+    for number, known in names.items():
+        known += [path for name, path, value in outer if value == number and name not in {*known, *ignored}][
+            :1
+        ]
+    roots = {path: value for _name, path, value in reversed(outer)}
+    for number, path in _walk(state, dict(reversed(roots.items())), wanted - names.keys(), ignored):
+        names.setdefault(number, [path])
+    for number in sorted(wanted - names.keys()):  # such as the key of a map
+        names[number] = [f"{shorten_type(state.objects[number].type)}#{number}"]
+    return names
+
+
+def _walk(
+    state: TraceState, roots: Mapping[str, Value], wanted: set[int], ignored: Collection[str]
+) -> Iterator[tuple[int, str]]:
+    """Yield paths without cycles to the wanted objects, at most one reference longer than the shortest."""
+    waiting: deque[tuple[str, Value, tuple[int, ...]]] = deque(
+        (name, value, ()) for name, value in roots.items()
+    )
+    visits: Counter[int] = Counter()
+    depths: dict[int, int] = {}
+    missing = set(wanted)
+    deepest = -2
+    while waiting:
+        path, value, holders = waiting.popleft()
+        depth = len(holders)
+        if not missing and depth > deepest + 1:
+            return
+        if not isinstance(value, int) or value not in state.objects or value in holders or path in ignored:
+            continue
+        if visits[value] == NAMES_MAX or depth > depths.setdefault(value, depth) + 1:
+            continue
+        visits[value] += 1
+        if value in missing:
+            missing.remove(value)
+            deepest = depth
+        if value in wanted:
+            yield value, path
+        parts = _list_parts(state.objects[value], state)
+        inner = (*holders, value)
+        waiting.extend(
+            (path + suffix, part, inner) for suffix, part in parts.items() if isinstance(part, int)
+        )

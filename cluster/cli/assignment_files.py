@@ -11,22 +11,35 @@ import click
 
 from cluster.cli.announcements import Announcer
 from cluster.cli.dependencies import print_maven_start
+from cluster.config.yaml import lines_of
+from cluster.errors import ConfigError
 from cluster.projects.boundary import is_inside
 from cluster.projects.resolver import announce_maven
 from cluster.teaching.assignments.zipped import unpack_assignment
 from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.settings import find_settings_file
+from cluster.teaching.scoring.model.settings_errors import SettingError
+from cluster.text_files import text_of
 
 
 def pass_source(command: Callable[..., None]) -> Callable[..., None]:
     """Give a command with the argument `assignment` also `source`: the same path, or its unpacked copy.
 
-    The command says when it starts Maven for that assignment.
+    The command says when it starts Maven for that assignment. An error that arises after `assignment.yml`
+    was read, as for an unknown test, gets the line of its setting.
     """
 
     @wraps(command)
     def run(*arguments: Any, assignment: Path, **options: Any) -> None:
         with unpack_assignment(assignment) as source, announce_maven(print_maven_start):
-            command(*arguments, assignment=assignment, source=source, **options)
+            try:
+                command(*arguments, assignment=assignment, source=source, **options)
+            except SettingError as error:
+                name = find_settings_file(each.name for each in source.glob("*"))
+                lines = lines_of(text_of((source / name).read_bytes())) if name else {}
+                if not (line := lines.get(f"$.{error.key}")):
+                    raise
+                raise ConfigError(*(f"{problem} (line {line})" for problem in error.problems)) from error
 
     return run
 

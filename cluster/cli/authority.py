@@ -4,39 +4,45 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
-from cluster.errors import ConfigError, EnvironmentFault
+from cluster.cli.options import local_cluster
+from cluster.errors import ConfigError, EnvironmentFault, MissingCluster
 
 if TYPE_CHECKING:
     from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
-
-    from cluster.local.cluster import LocalCluster
 
 PASSPHRASE_VARIABLE = "JAVACLUSTER_PASSPHRASE"  # noqa: S105 (the name of a variable)
 
 _ADVICE = "--authority names its directory, such as inventory/NAME/secrets"
 
 
-def authority_option(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the option `--authority`."""
-    return click.option(
-        "--authority",
-        metavar="DIRECTORY",
-        type=click.Path(path_type=Path, file_okay=False),
-        help="Act as an operator, with the authority.key in this directory, such as inventory/NAME/secrets. "
-        f"Its passphrase is asked for, or taken from ${PASSPHRASE_VARIABLE}.  [default: the local cluster's]",
-    )(command)
+authority_option = click.option(
+    "--authority",
+    metavar="DIRECTORY",
+    type=click.Path(path_type=Path, file_okay=False),
+    help="Act as an operator, with the authority.key in this directory, such as inventory/NAME/secrets. "
+    f"Its passphrase is asked for, or taken from ${PASSPHRASE_VARIABLE}.  [default: the local cluster's]",
+)
 
 
-def find_local_authority(cluster: LocalCluster) -> Path:
+def load_operator_key(
+    authority: Path | None, directory: Path, gateway: str | None
+) -> EllipticCurvePrivateKey:
+    """Return the key that `--authority` names, or else the local cluster's; see `load_key`."""
+    if authority is not None:
+        return load_key(authority)
+    if gateway:
+        raise click.UsageError("--gateway needs --authority, such as inventory/NAME/secrets.")
+    cluster = local_cluster(directory)
     from cluster.local.cluster import AUTHORITY  # only for Linux
 
-    return cluster.directory / AUTHORITY
+    if not cluster.exists:
+        raise MissingCluster(str(cluster.directory))
+    return load_key(cluster.directory / AUTHORITY)
 
 
 def load_key(directory: Path) -> EllipticCurvePrivateKey:

@@ -11,9 +11,14 @@ import click
 
 from cluster import client
 from cluster.api.operators import DrainState, build_drain_target
-from cluster.cli.authority import authority_option, find_local_authority, load_key
+from cluster.cli.authority import authority_option, load_operator_key
 from cluster.cli.interrupt import awaited
-from cluster.cli.options import complete_node, directory_option, gateway_option, local_cluster, resolve_node
+from cluster.cli.options import (
+    complete_node,
+    local_cluster,
+    location_options,
+    resolve_node,
+)
 from cluster.client.encoding import decode_json
 from cluster.client.errors import raise_for_status
 from cluster.client.operators import TIMEOUT_S, send_signed
@@ -26,8 +31,7 @@ _START_IT = "start it first, because it stores the drain mark itself"
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @authority_option
 @click.option("--undo", is_flag=True, help="Let the node take jobs again.")
 @click.option("--force", is_flag=True, help="Drain even the last node that can run programs.")
@@ -58,14 +62,8 @@ def drain(
     """
     if undo and force:
         raise click.UsageError("--undo takes no --force.")
-    if gateway:
-        if authority is None:
-            raise click.UsageError("--gateway needs --authority, such as inventory/NAME/secrets.")
-        url = gateway
-        node = _find_remote(gateway, target)
-    else:
-        url, node = _find_local(directory, target)
-    key = load_key(authority or find_local_authority(local_cluster(directory)))
+    key = load_operator_key(authority, directory, gateway)
+    url, node = _find_remote(gateway, target) if gateway else _find_local(directory, target)
 
     def ask(method: str, *, force: bool = False) -> DrainState:
         response = awaited(partial(send_signed, url, key, method, build_drain_target(node, force=force)))
@@ -82,7 +80,7 @@ def drain(
     click.echo(f"node {node} is drained, and {_describe(state)}; --undo lets it take jobs again")
 
 
-def _find_remote(gateway: str, target: str) -> int:
+def _find_remote(gateway: str, target: str) -> tuple[str, int]:
     view = awaited(partial(client.look, gateway, TIMEOUT_S))
     node = resolve_node(target, lambda: view.leader)
     known = view.node(node)
@@ -91,7 +89,7 @@ def _find_remote(gateway: str, target: str) -> int:
         raise ConfigError(f"there is no node {node}: the nodes are {ids}")
     if known.status in {"FAILED", "UNKNOWN"}:
         raise Unavailable(f"node {node} is down: {_START_IT}")
-    return node
+    return gateway, node
 
 
 def _find_local(directory: Path, target: str) -> tuple[str, int]:

@@ -9,6 +9,7 @@ import signal
 import sys
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import click
 
@@ -96,21 +97,12 @@ EXIT_VIOLATION = 1
 @click.pass_context
 def drill(
     ctx: click.Context,
-    minutes: float,
-    seed: int,
-    selections: tuple[str, ...],
-    peers: int,
-    gateways: int,
-    clients: int,
-    rate: float,
-    jobs: float,
+    /,
     jobs_store: Path | None,
     stop_database: str | None,
     start_database: str | None,
-    base_port: int,
     output: Path | None,
-    *,
-    cuts: bool,
+    **options: Any,
 ) -> None:
     """Cause faults in a cluster under load, and check each response.
 
@@ -122,9 +114,8 @@ def drill(
     """
     commands = _database_commands(jobs_store, stop_database, start_database)
     _exit_on_sigterm()
-    store = "" if jobs_store is None else str(jobs_store)
-    plan = Plan(minutes, seed, peers, gateways, clients, rate, base_port, cuts, jobs, store, selections)
-    place = output or Path(f"drill-{seed}")
+    plan = Plan(jobs_store=str(jobs_store or ""), **options)
+    place = output or Path(f"drill-{plan.seed}")
     place.mkdir(parents=True, exist_ok=True)
     with temporary_directory("drill") as directory:
         made = directory / "cluster"

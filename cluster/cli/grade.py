@@ -30,7 +30,6 @@ from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option
 from cluster.cli.options import choose_for_link, directory_option, gateways_option, local_cluster
 from cluster.cli.printing import print_advice
-from cluster.cli.setting_lines import add_setting_lines
 from cluster.client.exercises import Link, parse_link
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
@@ -115,7 +114,6 @@ class _PathOrLink(click.Path):
 @click.argument("submissions", nargs=-1, type=_PathOrLink(path_type=Path, exists=True))
 @click.pass_context
 @pass_source
-@add_setting_lines
 def grade(
     ctx: click.Context,
     directory: Path,

@@ -1,9 +1,12 @@
-"""Words the hints of a result for the terminal: remedies are flags, and code is in quotes."""
+"""Words the hints and notes of a result for the terminal: remedies are flags, and code is in quotes."""
 
 from __future__ import annotations
 
+import os
+import re
+import shlex
 from collections.abc import Callable, Iterator, Mapping
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
 
 import click
 
@@ -24,6 +27,9 @@ _LIMITS = {
     (Verdict.OUTPUT_LIMIT, "value"): ("returns a longer text", "output_bytes=8m"),
 }
 """By verdict and detail: why a correct program ends so, and a limit that a default cluster allows."""
+
+_LAUNCHER = re.compile(r"\b(?:JUnitCore|LauncherFactory|ConsoleLauncher|TestRunner)\b")
+"""A program with one of these names runs its tests itself."""
 
 
 def print_hints(result: ProgramResult, restore_name: Callable[[str], str] = str, fallback: str = "") -> None:
@@ -135,3 +141,36 @@ def _format_remedy(hint: Hint) -> str:
         case hints.LIBRARY_LACKS, _:
             return "If the code is right for another version, add that version with --jar or --dependency."
     return ""
+
+
+def describe_passed(result: ProgramResult) -> str:
+    """Return the summary of unit tests if none failed; empty for other results."""
+    if result.verdict is not Verdict.OK or not result.unit_tests:
+        return ""
+    from cluster.cli.testing.report import summarize  # most programs have no tests
+
+    return summarize(result.unit_tests)
+
+
+def describe_skipped(result: ProgramResult, sources: Mapping[Path, str]) -> str:
+    """Return how to run the tests among the sources, if an entry point ran or is missing; else empty."""
+    started = result.compilation.main_class if result.compilation and result.compilation.entry else ""
+    if result.unit_tests or not (started or is_not_started(result)):
+        return ""
+    files = [file for file, text in sources.items() if read_declarations(text).imports_junit]
+    if not files or any(map(_LAUNCHER.search, sources.values())):
+        return ""
+    from cluster.source.junit_source import declares_tests  # as in `describe_passed`
+
+    files = [file for file in files if declares_tests(sources[file])]
+    if not files:
+        return ""
+    place = os.path.commonpath(list(map(os.path.abspath, files)))
+    if Path(place).is_relative_to(Path.cwd()):
+        place = os.path.relpath(place)
+    others = f" and {len(files) - 1} more" if files[1:] else ""
+    ran = f"{started} ran, and " if started else ""
+    return (
+        f"note: {ran}the tests in {files[0].name}{others} were skipped. "
+        f"Run them with: javacluster test {shlex.quote(place)}"
+    )

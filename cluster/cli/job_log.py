@@ -11,12 +11,11 @@ import msgspec
 
 from cluster import client
 from cluster.api.job_log import MATCHES_MAX, JobQuery, build_target, decode_line
-from cluster.cli.authority import find_local_authority, load_key
+from cluster.cli.authority import load_operator_key
 from cluster.cli.interrupt import awaited
 from cluster.cli.options import local_cluster
-from cluster.client.calls import Call
+from cluster.client.calls import Calls
 from cluster.client.cli_requests import send_to
-from cluster.client.encoding import build_headers
 from cluster.client.errors import Response, raise_for_status
 from cluster.errors import ClusterError, ConfigError, JobError, Unavailable
 
@@ -45,7 +44,7 @@ def show_job_lines(
     if not wanted:
         raise click.UsageError("--job needs an id.")
     if gateway:
-        searches = _plan_remote(wanted, gateway, authority)
+        searches = _plan_remote(wanted, gateway, _create_sender(authority, directory, gateway))
     else:
         searches = _plan_local(wanted, directory, authority)
     if node is not None:
@@ -74,9 +73,8 @@ def show_job_lines(
         click.echo(f"these are the newest {count} lines: -n shows up to {MATCHES_MAX}", err=True)
 
 
-def _plan_remote(wanted: str, gateway: str, authority: Path | None) -> dict[int, _Search]:
+def _plan_remote(wanted: str, gateway: str, send: _Send) -> dict[int, _Search]:
     """Return a search for each gateway, first for the one that is asked, which forwards the others."""
-    send = _create_sender(authority)
     view = awaited(partial(client.look, gateway, TIMEOUT_S))
     nodes = [each.id for each in view.nodes if each.role == "gateway"]
     nodes.sort(key=lambda each: each != view.told_by)
@@ -87,9 +85,7 @@ def _plan_local(wanted: str, directory: Path, authority: Path | None) -> dict[in
     """Return a search for each gateway of the local cluster; one that is down has its files read."""
     cluster = local_cluster(directory)
     running = {process.id for process in cluster.processes() if process.pid}
-    if authority is None and client.token_of_environment() is None:
-        authority = find_local_authority(cluster)
-    send = _create_sender(authority)
+    send = _create_sender(authority, directory, None)
     return {
         each: partial(_fetch, send, cluster.http_url(each), wanted, each)
         if each in running
@@ -98,13 +94,14 @@ def _plan_local(wanted: str, directory: Path, authority: Path | None) -> dict[in
     }
 
 
-def _create_sender(authority: Path | None) -> _Send:
-    if authority is None:
-        headers = build_headers(client.token_of_environment() or "")
-        return lambda url, target: send_to(url, Call("GET", target, Response, headers), TIMEOUT_S)
+def _create_sender(authority: Path | None, directory: Path, gateway: str | None) -> _Send:
+    """Send as an operator if `--authority` is given, or a local cluster gets no token."""
+    token = client.token_of_environment() if authority is None else None
+    if authority is None and (gateway or token):
+        return lambda url, target: send_to(url, Calls(token or "").create("GET", target, Response), TIMEOUT_S)
     from cluster.client.operators import send_signed  # cryptography is slow to import
 
-    key = load_key(authority)
+    key = load_operator_key(authority, directory, gateway)
     return lambda url, target: send_signed(url, key, "GET", target)
 
 

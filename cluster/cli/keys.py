@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 
@@ -40,14 +39,13 @@ def keys() -> None:
     """
 
 
-def _file_option(command: Callable[..., None]) -> Callable[..., None]:
-    return click.option(
-        "--file",
-        type=click.Path(path_type=Path, dir_okay=False),
-        default=Path("tokens.yml"),
-        show_default=True,
-        help="The gateway's file of tokens, as in gateway.tokens_file.",
-    )(command)
+_file_option = click.option(
+    "--file",
+    type=click.Path(path_type=Path, dir_okay=False),
+    default=Path("tokens.yml"),
+    show_default=True,
+    help="The gateway's file of tokens, as in gateway.tokens_file.",
+)
 
 
 @keys.command()

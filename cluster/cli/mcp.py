@@ -14,7 +14,7 @@ import click
 from cluster import client
 from cluster.api.requests import encode_request
 from cluster.api.schemas import ProgramResult, RunRequest, Runtimes
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.systems import LINUX, system
 from cluster.client.address import LOCAL, PORT
 from cluster.client.calls import Call
@@ -31,8 +31,7 @@ CONCURRENCY_MAX = 100
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @click.argument("folder", required=False, type=click.Path(path_type=Path, exists=True, file_okay=False))
 def mcp(directory: Path, gateway: str | None, folder: Path | None) -> None:
     """Let an assistant run Java on the cluster.

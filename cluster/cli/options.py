@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import os
 from collections.abc import Callable, Sequence
-from functools import partial
+from functools import partial, reduce
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -24,6 +24,8 @@ from cluster.errors import ClusterError, ConfigError, RemoteProtocolError, Unava
 if TYPE_CHECKING:
     from cluster.local.cluster import LocalCluster
 
+Command = Callable[..., None]
+
 GATEWAY_VARIABLE = "JAVACLUSTER_GATEWAY"
 
 _GATEWAY_HELP = (
@@ -33,17 +35,9 @@ _ADVICE = f"{__name__}.advice"
 _STORED_GATEWAY = f"{__name__}.stored_gateway"
 
 
-def directory_option(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the option `--directory`, which selects the cluster."""
-    return click.option(
-        "--directory",
-        envvar="JAVACLUSTER_DIRECTORY",
-        type=click.Path(path_type=Path, file_okay=False),
-        default=DIRECTORY,
-        callback=_resolve_directory,
-        show_default=True,
-        help="Directory of the local cluster (also $JAVACLUSTER_DIRECTORY).",
-    )(command)
+def combine(*options: Callable[[Command], Command]) -> Callable[[Command], Command]:
+    """Return a decorator that adds several options, in this order."""
+    return lambda command: reduce(lambda inner, option: option(inner), reversed(options), command)
 
 
 def _resolve_directory(ctx: click.Context, _option: click.Parameter, directory: Path) -> Path:
@@ -69,40 +63,6 @@ def advise_without_cluster(ctx: click.Context) -> str:
     return ctx.meta[_ADVICE]() if _ADVICE in ctx.meta else ""
 
 
-def gateway_option(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the option `--gateway`, the address of a gateway that need not be on this machine."""
-    return click.option(
-        "--gateway",
-        metavar="URL",
-        callback=lambda ctx, _option, text: (
-            _read_stored_gateway(ctx) if text is None else _parse_gateway(text)
-        ),
-        help=_GATEWAY_HELP,
-    )(ca_file_option(command))
-
-
-def gateways_option(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the option `--gateway` for commands that fail over to another gateway."""
-    return click.option(
-        "--gateway",
-        "gateways",
-        metavar="URL",
-        multiple=True,
-        callback=_resolve_gateways,
-        help=f"{_GATEWAY_HELP} Repeat it for gateways that share their jobs.",
-    )(ca_file_option(command))
-
-
-def ca_file_option(command: Callable[..., None]) -> Callable[..., None]:
-    return click.option(
-        "--ca-file",
-        metavar="FILE",
-        expose_value=False,
-        callback=_trust_ca_file,
-        help=f"Verify an https:// gateway with the CA certificates in this PEM file (also ${CA_VARIABLE}).",
-    )(command)
-
-
 def _trust_ca_file(ctx: click.Context, _option: click.Parameter, name: str | None) -> None:
     """Set the variable that every client of this command reads, until the command ends."""
     if not name or ctx.resilient_parsing:
@@ -111,6 +71,10 @@ def _trust_ca_file(ctx: click.Context, _option: click.Parameter, name: str | Non
     previous = os.environ.get(CA_VARIABLE, "")
     os.environ[CA_VARIABLE] = name
     ctx.call_on_close(lambda: os.environ.update({CA_VARIABLE: previous}))
+
+
+def _resolve_gateway(ctx: click.Context, _option: click.Parameter, text: str | None) -> str | None:
+    return _read_stored_gateway(ctx) if text is None else _parse_gateway(text)
 
 
 def _resolve_gateways(ctx: click.Context, _option: click.Parameter, texts: Sequence[str]) -> tuple[str, ...]:
@@ -166,6 +130,39 @@ def _parse_gateway(text: str, origin: str | None = None) -> str:
         return normalize_url(text)
     except RemoteProtocolError:
         raise click.BadParameter(f"`{text}` is not http://HOST:PORT", param_hint=origin) from None
+
+
+directory_option = click.option(
+    "--directory",
+    envvar="JAVACLUSTER_DIRECTORY",
+    type=click.Path(path_type=Path, file_okay=False),
+    default=DIRECTORY,
+    callback=_resolve_directory,
+    show_default=True,
+    help="Directory of the local cluster (also $JAVACLUSTER_DIRECTORY).",
+)
+ca_file_option = click.option(
+    "--ca-file",
+    metavar="FILE",
+    expose_value=False,
+    callback=_trust_ca_file,
+    help=f"Verify an https:// gateway with the CA certificates in this PEM file (also ${CA_VARIABLE}).",
+)
+gateway_option = combine(
+    click.option("--gateway", metavar="URL", callback=_resolve_gateway, help=_GATEWAY_HELP), ca_file_option
+)
+gateways_option = combine(  # for commands that fail over to another gateway
+    click.option(
+        "--gateway",
+        "gateways",
+        metavar="URL",
+        multiple=True,
+        callback=_resolve_gateways,
+        help=f"{_GATEWAY_HELP} Repeat it for gateways that share their jobs.",
+    ),
+    ca_file_option,
+)
+location_options = combine(directory_option, gateway_option)
 
 
 def local_cluster(directory: Path) -> LocalCluster:

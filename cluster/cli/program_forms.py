@@ -25,8 +25,14 @@ from cluster.cli.announcements import Announcer, describe_largest, select_named
 from cluster.cli.class_path import build_class_path, select_jars, select_unnamed
 from cluster.cli.data_finder import add_named_resources, find_data
 from cluster.cli.data_selection import FoundData, Selection
-from cluster.cli.project_additions import find_project, list_source_roots, resolve_libraries
-from cluster.cli.project_resources import Resources, find_providers, read_resources
+from cluster.cli.project_additions import (
+    Resources,
+    find_project,
+    find_providers,
+    list_source_roots,
+    read_resources,
+    resolve_libraries,
+)
 from cluster.cli.source_finder import choose_start, find_sources
 from cluster.cli.sources import (
     STANDARD_INPUT,

@@ -23,7 +23,7 @@ from cluster.api.display_choice import choose_display, set_display
 from cluster.api.entry_point import name_entry_point
 from cluster.api.failure_message import NO_CODE, restore_lines
 from cluster.api.protection import list_refusals
-from cluster.api.requests import encode_base64, merge
+from cluster.api.requests import encode_base64, merge, replace_copies
 from cluster.api.schemas import (
     SOURCE_ENDING,
     STDIN_MAX,
@@ -37,15 +37,27 @@ from cluster.api.schemas import (
 )
 from cluster.cli.announcements import Announcer, print_dry_run, select_named, yes_option
 from cluster.cli.class_path import fetch_project_java, unread_build_hint
-from cluster.cli.display import check_display, describe_playground, display_option
-from cluster.cli.file_copies import replace_copies
-from cluster.cli.hints import explain_file_name, explain_limit, print_hints, read_compiler_text, read_message
+from cluster.cli.display import (
+    check_display,
+    describe_playground,
+    display_option,
+    list_pictures,
+    save_pictures,
+)
+from cluster.cli.hints import (
+    describe_passed,
+    describe_skipped,
+    explain_file_name,
+    explain_limit,
+    print_hints,
+    read_compiler_text,
+    read_message,
+)
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.missing_data import explain_missing_classes, explain_missing_data
 from cluster.cli.missing_jars import explain_missing_jars
-from cluster.cli.options import directory_option, gateway_option, local_cluster
-from cluster.cli.pictures import list_pictures, save_pictures
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.program_forms import DataSearch, Form, ProgramForms, has_piped_source
 from cluster.cli.program_options import (
     dependency_option,
@@ -60,7 +72,6 @@ from cluster.cli.returned_files import choose_return_files, save_files
 from cluster.cli.sources import STANDARD_INPUT
 from cluster.cli.spinner import show_spinner
 from cluster.cli.trace import choose_trace, explain_missing_test, print_trace, trace_options
-from cluster.cli.unit_test_notes import describe_passed, describe_skipped
 from cluster.client.calls import Call
 from cluster.client.cli_requests import build_run, follow_events, send_to
 from cluster.errors import JobError, Unavailable
@@ -93,8 +104,7 @@ class _PassThroughCommand(click.Command):
 
 
 @click.command(cls=_PassThroughCommand)
-@directory_option
-@gateway_option
+@location_options
 @click.option(
     "--main-class", default="", metavar="NAME", help="Class to start, if several have an entry point."
 )

@@ -18,7 +18,11 @@ from cluster import client
 from cluster.cli.authority import authority_option
 from cluster.cli.interrupt import awaited, interruptible
 from cluster.cli.job_log import show_job_lines
-from cluster.cli.options import complete_node, directory_option, gateway_option, local_cluster
+from cluster.cli.options import (
+    complete_node,
+    local_cluster,
+    location_options,
+)
 from cluster.cli.status_report import (
     NO_PROCESS,
     TIMEOUT_S,
@@ -53,8 +57,7 @@ OVERLAP = 500
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @click.option("--watch", "-w", is_flag=True, help="Repeat until Ctrl-C.")
 @click.option(
     "--interval",
@@ -133,8 +136,7 @@ def _poll(fetch: Callable[[], Report], interval: float) -> Iterator[Report]:
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @click.argument("node", metavar="[ID]", type=int, required=False, shell_complete=complete_node)
 @click.option("--verbose", "-v", is_flag=True, help="Show the detailed log.")
 @click.option("--follow", "-f", is_flag=True, help="Show new lines until Ctrl-C.")
@@ -272,8 +274,7 @@ def completion(ctx: click.Context, shell: str) -> None:
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @click.option("--json", "as_json", is_flag=True, help="Print JSON, with the limits.")
 def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
     """Show the JDKs and libraries that programs can use."""

@@ -3,25 +3,25 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
 from pathlib import Path
 
 import click
 
 from cluster.cli.cluster_search import advise_of_parent
-from cluster.cli.options import directory_option, local_cluster
+from cluster.cli.options import combine, directory_option, local_cluster
 from cluster.config import NodeConfig, load
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.ids import Role
 
-
-def store_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add `--config` and `--directory`, which `load_gateway` takes."""
-    return click.option(
+store_options = combine(
+    click.option(
         "--config",
         type=click.Path(path_type=Path, dir_okay=False),
         help="The gateway's node.yml, such as /etc/javacluster/node.yml.  [default: the local cluster's]",
-    )(directory_option(command))
+    ),
+    directory_option,
+)
+"""The options that `load_gateway` takes."""
 
 
 def load_gateway(config: Path | None, directory: Path) -> NodeConfig:

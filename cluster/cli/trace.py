@@ -2,21 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, TypeVar
 
 import click
 
 from cluster.api.schemas import ProgramResult, TraceAsked
 from cluster.api.trace_text import TraceFormatter, lacks_end, list_notes
+from cluster.cli.options import combine
 from cluster.errors import JobError, Rejected
 from cluster.wire.jobs import SEED_MAX
 from cluster.wire.traces import STEPS_DEFAULT, STEPS_MAX, TraceCut
 
-F = TypeVar("F", bound=Callable[..., Any])
-
-_OPTIONS = (
+trace_options = combine(
     click.option(
         "--trace",
         is_flag=True,
@@ -37,13 +35,6 @@ _OPTIONS = (
         help="Fix the program's random numbers, so that a run or a trace can be repeated.",
     ),
 )
-
-
-def trace_options(command: F) -> F:
-    """Add the options that `choose_trace` reads, and `--seed`."""
-    for option in reversed(_OPTIONS):
-        command = option(command)
-    return command
 
 
 def choose_trace(steps: int | None, test: str, *, trace: bool, last: bool) -> TraceAsked | None:

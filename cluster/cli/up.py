@@ -6,7 +6,6 @@ import os
 import shlex
 import shutil
 import sys
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +13,7 @@ import click
 
 from cluster import client
 from cluster.cli.cluster import nodes_of
-from cluster.cli.options import GATEWAY_VARIABLE, directory_option
+from cluster.cli.options import GATEWAY_VARIABLE, combine, directory_option
 from cluster.cli.step_line import StepLine
 from cluster.client.owner import find_owner_token
 from cluster.config import config_of, ignored_limits, load, poor_number
@@ -50,17 +49,16 @@ def _parse_settings(_ctx: click.Context, _option: click.Parameter, texts: tuple[
     return settings
 
 
-def port_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the options `--base-port` and `--http-port`."""
-    base_port = click.option(
+port_options = combine(
+    click.option(
         "--base-port",
         type=click.IntRange(1024, MAX_PORT),
         help="UDP port of peer N is this number + 10 N.  [default: 8000]",
-    )
-    http_port = click.option(
+    ),
+    click.option(
         "--http-port", type=click.IntRange(1024, 65535), help="HTTP port of gateway 0.  [default: 8888]"
-    )
-    return base_port(http_port(command))
+    ),
+)
 
 
 @click.command()

@@ -2,23 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from pathlib import Path
 
 import click
 import msgspec
 
 from cluster.api.voters import VotersInfo, parse_ids
-from cluster.cli.authority import authority_option, find_local_authority, load_key
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.authority import authority_option, load_operator_key
+from cluster.cli.options import combine, local_cluster, location_options
 from cluster.cli.status_report import describe_voter_change
 from cluster.cli.suggestions import Group
 from cluster.client.voters import WAIT_S, change_voters, fetch_voters
 from cluster.config import poor_number
 
-
-def _change_options(command: Callable[..., None]) -> Callable[..., None]:
-    wait = click.option(
+_change_options = combine(
+    location_options,
+    authority_option,
+    click.option(
         "--wait",
         "wait_s",
         metavar="SECONDS",
@@ -26,8 +26,8 @@ def _change_options(command: Callable[..., None]) -> Callable[..., None]:
         default=WAIT_S,
         show_default=True,
         help="Wait this long for all steps, then exit with 75. A repetition continues the change.",
-    )
-    return directory_option(gateway_option(authority_option(wait(command))))
+    ),
+)
 
 
 def _parse_ids(_ctx: click.Context, _argument: click.Parameter, text: str) -> frozenset[int]:
@@ -38,15 +38,13 @@ def _parse_ids(_ctx: click.Context, _argument: click.Parameter, text: str) -> fr
 
 
 @click.group(cls=Group, invoke_without_command=True)
-@directory_option
-@gateway_option
+@location_options
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 @click.pass_context
 def voters(ctx: click.Context, directory: Path, gateway: str | None, *, as_json: bool) -> None:
     """Show the peers that vote, or change them."""
     if ctx.invoked_subcommand is not None:
-        given = [name for name in ctx.params if _is_on_command_line(ctx, name)]
-        if given:
+        if click.core.ParameterSource.COMMANDLINE in map(ctx.get_parameter_source, ctx.params):
             raise click.UsageError(f"put the options after `{ctx.invoked_subcommand}`.")
         return
     info = fetch_voters(gateway or _find_local_node(directory))
@@ -58,10 +56,6 @@ def voters(ctx: click.Context, directory: Path, gateway: str | None, *, as_json:
         click.echo(change)
 
 
-def _is_on_command_line(ctx: click.Context, name: str) -> bool:
-    return ctx.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE
-
-
 @voters.command()
 @_change_options
 def prepare(directory: Path, gateway: str | None, authority: Path | None, wait_s: int) -> None:
@@ -69,7 +63,7 @@ def prepare(directory: Path, gateway: str | None, authority: Path | None, wait_s
 
     Do this once, before you edit the peers in `members`: from then on, a node may restart with any `members`.
     """
-    key = load_key(_find_authority(directory, gateway, authority))
+    key = load_operator_key(authority, directory, gateway)
     url = gateway or _find_local_node(directory)
     _print_voters(change_voters(url, key, None, wait_s=wait_s, report=click.echo))
 
@@ -86,7 +80,7 @@ def set_voters(
     starts the new peers and stops the former ones. Only an operator may do this: with --gateway, the command
     needs --authority.
     """
-    key = load_key(_find_authority(directory, gateway, authority))
+    key = load_operator_key(authority, directory, gateway)
     if warning := poor_number(len(ids)):
         click.echo(f"warning: {warning}", err=True)
     if gateway:
@@ -95,12 +89,6 @@ def set_voters(
     from cluster.local.peer_changes import change_peers  # only for Linux
 
     _print_voters(change_peers(local_cluster(directory), key, ids, wait_s=wait_s, report=click.echo))
-
-
-def _find_authority(directory: Path, gateway: str | None, authority: Path | None) -> Path:
-    if gateway and authority is None:
-        raise click.UsageError("--gateway needs --authority, such as inventory/NAME/secrets.")
-    return authority or find_local_authority(local_cluster(directory))
 
 
 def _find_local_node(directory: Path) -> str:

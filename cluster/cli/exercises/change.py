@@ -11,7 +11,6 @@ from msgspec import UNSET
 
 from cluster.api.exercises import RulesChange, Student
 from cluster.api.gradebook import AdjustmentsAsked, CourseRule, CourseRulesAsked
-from cluster.cli.exercises.preview import count_changed_grades, print_preview
 from cluster.cli.exercises.rule_options import (
     NONE,
     describe_exercise,
@@ -22,7 +21,7 @@ from cluster.cli.exercises.rule_options import (
     rule_options,
 )
 from cluster.cli.exercises.students import describe_student, print_student
-from cluster.cli.exercises.tables import format_points
+from cluster.cli.exercises.tables import count_changed_grades, format_points, print_preview
 from cluster.cli.exercises.targets import Target, course_option, exercise_argument
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.printing import print_warnings

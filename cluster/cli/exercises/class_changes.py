@@ -2,23 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
 from typing import Any, Protocol
 
 import click
 
 from cluster.api.class_changes import Action, ClassChange
-from cluster.cli.exercises.course_targets import CourseTarget, course_argument
 from cluster.cli.exercises.tables import format_points
 from cluster.cli.exercises.targets import (
+    CourseTarget,
     Target,
+    course_argument,
     exercise_argument,
     find_target,
     select_owner,
     select_students,
 )
 from cluster.cli.json_output import confirm, extend_fields, json_option, print_json
+from cluster.cli.options import combine
 from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import shown
@@ -28,10 +30,11 @@ class _Change(Protocol):
     def __call__(self, *, dry_run: bool) -> ClassChange: ...
 
 
-def _confirmation_options(command: Callable[..., None]) -> Callable[..., None]:
-    yes = click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
-    dry_run = click.option("--dry-run", is_flag=True, help="Show the effect, but change nothing.")
-    return yes(dry_run(json_option(command)))
+_confirmation_options = combine(
+    click.option("--yes", is_flag=True, help="Do not ask for confirmation."),
+    click.option("--dry-run", is_flag=True, help="Show the effect, but change nothing."),
+    json_option,
+)
 
 
 _students_argument = click.argument("students", metavar="STUDENT...", nargs=-1)

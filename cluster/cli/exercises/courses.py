@@ -21,14 +21,15 @@ from cluster.api.gradebook import (
 )
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
 from cluster.cli.exercises.class_changes import COURSE_COMMANDS
-from cluster.cli.exercises.course_targets import CourseTarget, course_argument
 from cluster.cli.exercises.links import Roster, give_links, link_options
-from cluster.cli.exercises.preview import print_preview
 from cluster.cli.exercises.rule_options import describe_exercise, describe_rules, print_exercise
 from cluster.cli.exercises.students import omit_credential
+from cluster.cli.exercises.tables import print_preview
 from cluster.cli.exercises.targets import (
+    CourseTarget,
     check_course_name,
     connect,
+    course_argument,
     find_target,
     select_owner,
     select_students,
@@ -36,7 +37,7 @@ from cluster.cli.exercises.targets import (
 from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.exercises.time_parser import parse_zone
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.printing import print_table, print_warnings
 from cluster.cli.suggestions import Group
 from cluster.errors import ConfigError, DetailedConfigError
@@ -59,8 +60,7 @@ def courses() -> None:
 
 
 @courses.command("list")
-@directory_option
-@gateway_option
+@location_options
 @json_option
 def list_courses(directory: Path, gateway: str | None) -> None:
     """List your courses, also those of learning platforms."""
@@ -83,8 +83,7 @@ def list_courses(directory: Path, gateway: str | None) -> None:
 
 
 @courses.command()
-@directory_option
-@gateway_option
+@location_options
 @click.argument("name")
 @click.argument("exercise")
 @json_option

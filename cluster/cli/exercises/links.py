@@ -17,6 +17,7 @@ from cluster.api.gradebook import CourseStudent
 from cluster.cli.exercises.class_lists import id_option
 from cluster.cli.exercises.targets import Target, exercise_argument
 from cluster.cli.json_output import json_option, print_json, wants_json
+from cluster.cli.options import combine
 from cluster.cli.printing import print_advice, print_warnings
 from cluster.client.exercises import Exercises, Link
 from cluster.config.node import is_loopback
@@ -55,25 +56,27 @@ class Roster:
     dropped: Collection[str] = ()
 
 
-def link_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the class list and its options; the command gets them as keywords for `give_links`."""
-    changed = click.option(
+link_options = combine(
+    id_option,
+    click.option(
         "--changed",
         type=click.Choice(["same", "different"]),
         help="Answer for each known ID with another name, and each known name with another ID: the `same` "
         "person keeps link and attempts, a `different` one gets a new link.  [default: ask]",
-    )
-    output = click.option(
+    ),
+    click.option(
         "--output",
         type=click.Path(path_type=Path, dir_okay=False),
         metavar="FILE",
         help="Write the list with its own columns and separator, and a column Link.  "
         "[default: print ID, Name and Link]",
-    )
-    class_list = click.argument(
+    ),
+    json_option,
+    click.argument(
         "class_list", metavar="CLASS.csv", type=click.Path(path_type=Path, exists=True, dir_okay=False)
-    )
-    return id_option(changed(output(json_option(class_list(command)))))
+    ),
+)
+"""The class list and its options; the command gets them as keywords for `give_links`."""
 
 
 @click.command()

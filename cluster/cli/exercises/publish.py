@@ -17,22 +17,20 @@ from msgspec.structs import asdict
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
 from cluster.cli.assignment_files import announce_assignment, pass_source
-from cluster.cli.exercises.inherited_options import Options, inherit_options
-from cluster.cli.exercises.kept_files import read_kept_files
-from cluster.cli.exercises.preview import count_changed_grades, print_preview
 from cluster.cli.exercises.rule_options import (
     ask_rules,
     format_link,
     print_exercise,
     rule_options,
 )
+from cluster.cli.exercises.tables import count_changed_grades, print_preview
 from cluster.cli.exercises.targets import check_course_name, connect, select_course
+from cluster.cli.exercises.version_options import Options, inherit_options, read_kept_files
 from cluster.cli.grade_output import print_points, print_warnings
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.printing import print_advice
-from cluster.cli.setting_lines import add_setting_lines
 from cluster.client import Client
 from cluster.client.exercises import Exercises
 from cluster.errors import ConfigError, Rejected
@@ -50,8 +48,7 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
 
 
 @click.command()
-@directory_option
-@gateway_option
+@location_options
 @click.option("--name", help="Name of the exercise.  [default: `name` in assignment.yml, else the folder's]")
 @click.option(
     "--course",
@@ -85,7 +82,6 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
 @json_option
 @click.argument("assignment", type=click.Path(path_type=Path, exists=True))
 @pass_source
-@add_setting_lines
 def publish(
     directory: Path,
     gateway: str | None,

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 import click
@@ -12,6 +13,7 @@ from cluster.api.exercises import ATTEMPTS_MAX, Exercise, Rules, RulesAsked
 from cluster.api.times import format_time
 from cluster.cli.exercises.time_parser import EXAMPLE, parse_time
 from cluster.cli.json_output import extend_fields
+from cluster.cli.options import combine
 from cluster.client.exercises import Link
 from cluster.formatting import number, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
@@ -56,39 +58,29 @@ def _convert_percentage(_ctx: click.Context, _option: click.Parameter, text: str
     return percentage
 
 
-def rule_options(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the options; the command gets them as keywords for `ask_rules`."""
-    time = {"metavar": "TIME", "callback": _convert}
-    options: list[tuple[str, Any]] = [
-        ("--practice/--no-practice", {"default": None, "help": "Offer a public link that stores nothing."}),
-        ("--opens", {**time, "help": f"Opening time, such as {EXAMPLE}. `none` removes a time or a limit."}),
-        ("--deadline", {**time, "help": "Last second for a submission: `23:59` means 23:59:00."}),
-        ("--late-until", {**time, "help": "Accept late work from the deadline until this time."}),
-        (
-            "--late-penalty",
-            {
-                "metavar": "N%",
-                "callback": _convert_percentage,
-                "help": "Share of its points that a late attempt loses.",
-            },
-        ),
-        ("--attempts", {"metavar": "N", "callback": _convert, "help": "Submissions of each student."}),
-        (
-            "--counts",
-            {
-                "type": click.Choice(["best", "last"]),
-                "help": "Attempt that gives the grade: at first, the best.",
-            },
-        ),
-        ("--reveal", {**time, "help": "Time from which students see why hidden tests failed."}),
-        (
-            "--release",
-            {**time, "help": "Time from which students and platforms get sealed results and marks."},
-        ),
-    ]
-    for name, settings in reversed(options):
-        command = click.option(name, **settings)(command)
-    return command
+_time_option = partial(click.option, metavar="TIME", callback=_convert)
+
+rule_options = combine(
+    click.option("--practice/--no-practice", default=None, help="Offer a public link that stores nothing."),
+    _time_option("--opens", help=f"Opening time, such as {EXAMPLE}. `none` removes a time or a limit."),
+    _time_option("--deadline", help="Last second for a submission: `23:59` means 23:59:00."),
+    _time_option("--late-until", help="Accept late work from the deadline until this time."),
+    click.option(
+        "--late-penalty",
+        metavar="N%",
+        callback=_convert_percentage,
+        help="Share of its points that a late attempt loses.",
+    ),
+    click.option("--attempts", metavar="N", callback=_convert, help="Submissions of each student."),
+    click.option(
+        "--counts",
+        type=click.Choice(["best", "last"]),
+        help="Attempt that gives the grade: at first, the best.",
+    ),
+    _time_option("--reveal", help="Time from which students see why hidden tests failed."),
+    _time_option("--release", help="Time from which students and platforms get sealed results and marks."),
+)
+"""The command gets these options as keywords for `ask_rules`."""
 
 
 def list_changes(options: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,15 +1,20 @@
-"""Prints students and their points, for all of a teacher's tables."""
+"""Prints students with their points, and the grades that a change affects, for a teacher's commands."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from cluster.api.exercises import GradeChange, Student, StudentGrade
+import click
+
+from cluster.api.exercises import Exercise, GradeChange, Student, StudentGrade
 from cluster.api.gradebook import RegradedStudent, Score
 from cluster.cli.exercises.targets import Target
-from cluster.cli.printing import print_table
-from cluster.formatting import number
+from cluster.cli.printing import print_table, print_warnings
+from cluster.formatting import number, pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
+
+_GRADES_SHOWN = 20
+"""Changed grades that are listed after a change. A dry run lists all."""
 
 
 def print_student_table(
@@ -28,3 +33,22 @@ def format_points(grade: Student | StudentGrade | Score | GradeChange | None) ->
         return "-"
     remark = " (unmarked)" if isinstance(grade, StudentGrade) and grade.unmarked else ""
     return f"{number(grade.points)}/{number(grade.points_max or 0)}{remark}"
+
+
+def count_changed_grades(exercise: Exercise, *, is_dry_run: bool) -> str:
+    """Return the end of a sentence about a change; empty if it changes no grade."""
+    verb = "would change" if is_dry_run else "changed"
+    return f"; {pluralize(len(exercise.changed_grades), 'grade')} {verb}" if exercise.changed_grades else ""
+
+
+def print_preview(after: Exercise, *, is_dry_run: bool = False) -> None:
+    """Print the changed grades and the warnings to standard error."""
+    labels = label_courses(after.courses)
+    listed = after.changed_grades if is_dry_run else after.changed_grades[:_GRADES_SHOWN]
+    for each in listed:
+        student = ", ".join(filter(None, (each.id, each.name, labels.get(each.course))))
+        change = f"{format_points(each.before)} to {format_points(each.after)}"
+        click.echo(shown(f"  {student}: {change} ({each.effect})"), err=True)
+    if omitted := len(after.changed_grades) - len(listed):
+        click.echo(f"  and {omitted} more", err=True)
+    print_warnings(after.warnings)

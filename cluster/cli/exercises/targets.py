@@ -2,20 +2,27 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
-from functools import wraps
+from functools import partial, wraps
 from pathlib import Path
 from typing import Any, TypeVar
 
-import attrs
 import click
+import msgspec
 
 from cluster import client
 from cluster.api.exercises import PAGE, Exercise, ExerciseCourse, Student
-from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent
-from cluster.cli.options import choose_for_link, directory_option, gateway_option, local_cluster
+from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent, CourseTable
+from cluster.cli.options import (
+    Command,
+    choose_for_link,
+    local_cluster,
+    location_options,
+)
 from cluster.cli.printing import print_warnings
 from cluster.client.exercises import Exercises, Link, parse_link
+from cluster.client.teacher_calls import ID
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses
@@ -28,6 +35,8 @@ course_option = click.option(
     "--course", metavar="COURSE", help="Only this course, by its name or id.  [default: all students]"
 )
 
+_LINK = re.compile(rf"(https?://[^\s#?]+){COURSE_PAGE}/({ID})/?(?:#([\w.-]*))?", re.ASCII)
+
 
 def connect(gateway: str) -> client.Client:
     """Return a client with the token of the environment."""
@@ -39,8 +48,7 @@ def is_link(text: str) -> bool:
     return "://" in text or f"{PAGE}/" in text or f"{COURSE_PAGE}/" in text
 
 
-@attrs.frozen
-class Target:
+class Target(msgspec.Struct, frozen=True):
     """The exercise of a command.
 
     Attributes:
@@ -110,16 +118,6 @@ def find_target(text: str, gateway: str | None, directory: Path) -> Target:
     return Target(cluster, Link(gateway, exercise.id), exercise)
 
 
-def exercise_argument(command: Callable[..., None]) -> Callable[..., None]:
-    """Add the argument EXERCISE with the options that locate it. The command gets a `Target` first."""
-
-    @wraps(command)
-    def run(exercise: str, gateway: str | None, directory: Path, **options: Any) -> None:
-        command(find_target(exercise, gateway, directory), **options)
-
-    return directory_option(gateway_option(click.argument("exercise")(run)))
-
-
 def select_course(courses: Sequence[CourseT], text: str, owner: str) -> CourseT:
     """Return the course with this name, label or id; `owner` names the holder of `courses` in errors."""
     labels = label_courses(courses)
@@ -184,3 +182,51 @@ def select_owner(students: Sequence[StudentT], credential: str) -> StudentT:
             "this is no student's current link: pass the link without its part after `#`, and an ID"
         )
     return owner
+
+
+class CourseTarget(msgspec.Struct, frozen=True):
+    """The course of a command. `credential` is that of the argument, if this was a student's link."""
+
+    cluster: client.Client
+    gateway: str
+    table: CourseTable
+    credential: str
+    directory: Path
+
+    @property
+    def public_url(self) -> str:
+        """The address with which the course's links begin."""
+        return self.table.course.public_url or self.gateway.rstrip("/")
+
+    def refuse_personal(self, action: str) -> None:
+        """Refuse a student's link for an action on the whole course."""
+        if self.credential:
+            raise ConfigError(
+                f"this is one student's link, but {action} applies to all students: pass the course's name"
+            )
+
+
+def _find_course(text: str, gateway: str | None, directory: Path) -> CourseTarget:
+    if not is_link(text):
+        gateway = gateway or local_cluster(directory).gateway_url
+        cluster = connect(gateway)
+        course = select_course(cluster.courses.list(), text, "the gateway")
+        return CourseTarget(cluster, gateway, cluster.courses.table(course.id), "", directory)
+    if (found := _LINK.fullmatch(text.strip())) is None:
+        raise ConfigError("this is not the link of a course: pass the course's name")
+    cluster = connect(gateway := choose_for_link(gateway, found[1]))
+    return CourseTarget(cluster, gateway, cluster.courses.table(found[2]), found[3] or "", directory)
+
+
+def _add_target(name: str, find: Callable[[str, str | None, Path], object], command: Command) -> Command:
+    """Add an argument with the options that locate it. The command gets its target first."""
+
+    @wraps(command)
+    def run(gateway: str | None, directory: Path, **options: Any) -> None:
+        command(find(options.pop(name), gateway, directory), **options)
+
+    return location_options(click.argument(name)(run))
+
+
+exercise_argument = partial(_add_target, "exercise", find_target)
+course_argument = partial(_add_target, "course", _find_course)

@@ -20,7 +20,7 @@ from cluster.cli.exercises.students import students
 from cluster.cli.exercises.targets import Target, connect, course_option, exercise_argument, find_target
 from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.suggestions import Group
 from cluster.formatting import pluralize, shown
 
@@ -46,8 +46,7 @@ def exercises() -> None:
 
 
 @exercises.command("list")
-@directory_option
-@gateway_option
+@location_options
 @json_option
 def list_exercises(directory: Path, gateway: str | None) -> None:
     """List your exercises with their links."""
@@ -86,8 +85,7 @@ def open_page(target: Target, course: str | None, hours: int, holder: str) -> No
 
 
 @exercises.command()
-@directory_option
-@gateway_option
+@location_options
 @json_option
 @click.argument("names", metavar="EXERCISE...", nargs=-1, required=True)
 def offer(directory: Path, gateway: str | None, names: tuple[str, ...]) -> None:

@@ -11,10 +11,11 @@ import msgspec
 from cluster.api.schemas import CompiledEvent, ProgramResult, TestsEvent, UnitTestResult
 from cluster.cli.spinner import show_spinner
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.report import Sources, count_tests
+from cluster.cli.testing.report import Sources
 from cluster.cli.testing.schedule import Schedule
 from cluster.cli.testing.suite import Suite
 from cluster.client.cli_requests import Event
+from cluster.formatting import pluralize
 from cluster.source.name_patterns import outermost
 from cluster.wire.jobs import TestVerdict
 
@@ -55,7 +56,7 @@ class ClassRuns(msgspec.Struct, frozen=True):
         done = sum(
             count for name, count in self.schedule.classes.items() if name < running
         )  # in sorted order
-        return f"{done} of {count_tests(self.total)}, running {running.rpartition('.')[2]}"
+        return f"{done} of {pluralize(self.total, 'test')}, running {running.rpartition('.')[2]}"
 
 
 class _LiveJob:

@@ -17,7 +17,7 @@ import click
 from cluster.api.schemas import UnitTestResult
 from cluster.cli.announcements import Announcer, yes_option
 from cluster.cli.json_output import json_option, print_json, wants_json
-from cluster.cli.options import directory_option, gateway_option, local_cluster
+from cluster.cli.options import local_cluster, location_options
 from cluster.cli.program_options import (
     dependency_option,
     jar_option,
@@ -54,8 +54,7 @@ def _check_path(_ctx: click.Context, _parameter: click.Parameter, path: Path) ->
 
 
 @click.command("test")
-@directory_option
-@gateway_option
+@location_options
 @click.option(
     "--tests",
     "-t",

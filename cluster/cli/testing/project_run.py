@@ -26,11 +26,11 @@ from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.io_files import GROUP, find_pairs, read_file_settings, remove_files
 from cluster.cli.testing.partition import Partition
-from cluster.cli.testing.report import Sources, count_tests
+from cluster.cli.testing.report import Sources
 from cluster.cli.testing.schedule import Schedule
 from cluster.cli.testing.suite import Suite
 from cluster.errors import JobError
-from cluster.formatting import abbreviate
+from cluster.formatting import abbreviate, pluralize
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable
 from cluster.projects.case_files import Pair
@@ -252,7 +252,7 @@ class ProjectRun:
         if excluded := schedule.list_excluded():
             classes = abbreviate(sorted({outermost(test.test_class) for test in excluded}))
             self._console.note(
-                f"note: {module.build_file} excludes {count_tests(len(excluded))} of {classes}"
+                f"note: {module.build_file} excludes {pluralize(len(excluded), 'test')} of {classes}"
             )
 
     def _run_classes(self, suite: Suite, runs: ClassRuns) -> bool:
@@ -276,7 +276,9 @@ class ProjectRun:
 
         console = self._console
         results = run_cases(suite, assignment, self._runtimes, names)
-        console.collect(f"running {count_tests(len(names))} by input and output", results, sources, bool)
+        console.collect(
+            f"running {pluralize(len(names), 'test')} by input and output", results, sources, bool
+        )
         is_headless = any(test.test_class == GROUP and lacks_screen(test.message) for test in console.tests)
         if is_headless and offer_dialogs(self._settings, suite.files.sources.values()):
             console.note(f"hint: To answer dialogs with the tests' input, write `dialogs: console` in {FILE}")

@@ -12,6 +12,7 @@ import msgspec
 
 from cluster.api.failure_message import restore_lines
 from cluster.api.schemas import UnitTestResult
+from cluster.formatting import pluralize
 from cluster.source.declarations import read_declarations
 from cluster.wire.jobs import TestVerdict
 
@@ -35,16 +36,11 @@ def has_failed(test: UnitTestResult) -> bool:
     return test.verdict is not TestVerdict.PASSED and test.verdict not in SKIPPED
 
 
-def count_tests(count: int) -> str:
-    """Return a number of tests in words."""
-    return "1 test" if count == 1 else f"{count} tests"
-
-
 def summarize(tests: Sequence[UnitTestResult]) -> str:
     """Return a line such as `2 of 3 tests passed, 1 failed`."""
     failed = sum(map(has_failed, tests))
     skipped = sum(test.verdict in SKIPPED for test in tests)
-    parts = [f"{len(tests) - failed - skipped} of {count_tests(len(tests))} passed"]
+    parts = [f"{len(tests) - failed - skipped} of {pluralize(len(tests), 'test')} passed"]
     parts += [f"{count} {word}" for count, word in ((failed, "failed"), (skipped, "skipped")) if count]
     return ", ".join(parts)
 

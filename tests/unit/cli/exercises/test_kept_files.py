@@ -3,7 +3,7 @@
 import click
 import pytest
 
-from cluster.cli.exercises.kept_files import read_kept_files
+from cluster.cli.exercises.version_options import read_kept_files
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 

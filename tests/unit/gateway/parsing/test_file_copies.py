@@ -2,8 +2,8 @@
 
 import pytest
 
+from cluster.api.requests import replace_copies
 from cluster.api.schemas import DataAsked, RunRequest
-from cluster.cli.file_copies import replace_copies
 from cluster.gateway.parsing.run_request import program_of
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import MIB, Limits

@@ -1,15 +1,25 @@
-"""The options of `publish` that a new version takes over, so that forgetting one loses nothing."""
+"""The options of `publish` that shape a version.
+
+A new version takes them over, so that forgetting one loses nothing. With `--keep-files`, the folder must be
+all that the version is made of.
+"""
 
 from __future__ import annotations
 
 from pathlib import Path
 from typing import NamedTuple
 
+import click
+
+from cluster.api.authoring import Folder
 from cluster.cli.printing import print_warnings
 from cluster.client.exercises import Exercises
 from cluster.config.yaml import read_scalars
+from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.teaching.scoring.model.settings import find_settings_file
+from cluster.teaching.authoring.folder_files import read_folder
+from cluster.teaching.scoring.model.paths import normalize_path
+from cluster.teaching.scoring.model.settings import FILE, find_settings_file, read_settings
 from cluster.text_files import text_of
 
 
@@ -43,3 +53,25 @@ def _list_stated_keys(source: Path) -> set[str]:
     name = find_settings_file(path.name for path in source.glob("*") if path.is_file())
     settings = read_scalars(text_of((source / name).read_bytes())) if name else None
     return set(settings) if isinstance(settings, dict) else set()
+
+
+def read_kept_files(assignment: Path, *, has_options: bool) -> Folder:
+    """Return the files of an assignment; `has_options` if the command line changes its version.
+
+    Raises:
+        ConfigError: they can't be kept.
+    """
+    if has_options:
+        raise click.UsageError(
+            f"The kept files must give the same version: write --show and --unprotected into {FILE}, as the "
+            "keys `show` and `unprotected`, or pass --no-keep-files."
+        )
+    try:
+        folder = read_folder(assignment)
+    except ConfigError as error:
+        raise ConfigError(f"--keep-files: {error}") from error
+    files = folder.encode_files()
+    name = find_settings_file(files)
+    if name and ".." in normalize_path(read_settings(files[name], name).solution).split("/"):
+        raise ConfigError("--keep-files: the solution is outside the assignment's folder: move it there")
+    return folder
