@@ -54,7 +54,7 @@ down: ## stop the local cluster
 ansible: $(VENV)/.ansible ## install Ansible into .venv, for Vagrant and for real hosts
 
 .PHONY: bench
-bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain commands on seven workloads (nine minutes)
+bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain commands on nine workloads (five to ten minutes)
 	@$(BIN)/javacluster bench --output tests/documentation/measurements
 
 .PHONY: soak

@@ -60,8 +60,8 @@ def _log(text: str) -> None:
     type=click.Choice([*COMPARISONS, *SCENARIOS]),
     multiple=True,
     help="Measure this part. workloads: hello world, tests by input and output, JUnit 4 and 5, an exercise, "
-    "a mix with endless loops and compile errors, "
-    "and CPU-bound programs beside the fastest plain commands, in nine minutes; "
+    "the commands grade and run, a mix with endless loops and compile errors, "
+    "and CPU-bound programs beside the fastest plain commands, in five to ten minutes; "
     "compute and tests are other names for it. java: response times "
     "beside plain java. jdks: JDKs and libraries. calls: a thousand calls at the same "
     "time. dialogues: programs that wait for input. survival: the loss of a leader. failover: each kind of "

@@ -1,4 +1,4 @@
-"""The assignment of the exercise workload, with hidden tests, a code rule and Checkstyle."""
+"""The assignment of the benchmarks, with hidden tests, and in the exercise a code rule and Checkstyle."""
 
 from __future__ import annotations
 
@@ -8,16 +8,20 @@ CONFIGURATION = "google_checks.xml"
 TEST_CLASS = "library.LibraryTest"
 TEST_FILE = "library/LibraryTest.java"
 
-SETTINGS = f"""title: A library
+HIDDEN_TESTS = """title: A library
 hidden: [finesStopAtTheMaximum, booksAreSortedByYearThenTitle, returnedBookCanBeLentAgain, searchIgnoresCase]
-rules:
+"""
+"""`assignment.yml` without the code rule and Checkstyle."""
+
+SETTINGS = f"""{HIDDEN_TESTS}rules:
   - forbid: [java.util.List.sort, java.util.Collections.sort, java.util.stream.Stream.sorted]
     message: Write the sorting yourself.
 style: {{config: {CONFIGURATION}, version: "%s", points: 5, penalty: 0.5}}
 """
 """`assignment.yml`, given the version of Checkstyle."""
 
-POINTS = 15.0
+TEST_POINTS = 10.0
+POINTS = TEST_POINTS + 5
 """A submission passes ten tests, and has no violation of style: `publish` requires that of a solution."""
 
 TESTS = """package library;
@@ -192,3 +196,9 @@ public class Library {
 def make_sources() -> dict[str, str]:
     """Return a correct submission. It differs at each call, so no cache helps."""
     return {"library/Book.java": _BOOK.replace("TAG", secrets.token_hex(8)), "library/Library.java": _LIBRARY}
+
+
+def make_folder(settings: str) -> dict[str, str]:
+    """Return the teacher's files, with this `assignment.yml`."""
+    solution = {f"solution/{name}": text for name, text in make_sources().items()}
+    return {**solution, TEST_FILE: TESTS, "assignment.yml": settings}

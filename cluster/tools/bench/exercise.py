@@ -11,8 +11,7 @@ from cluster.client.exercises import Link, StudentClient
 from cluster.errors import Unavailable
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.tools.bench import assignment
-from cluster.tools.bench.plain import write_files
-from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench.plain import create_directory
 
 _WAIT_S = 30
 
@@ -47,9 +46,6 @@ class Exercise:
         checkstyle = find_installed()  # the plain command's version
         if checkstyle is None:
             raise Unavailable("the jars of the package checkstyle cannot be read")
-        files = {f"solution/{name}": text for name, text in assignment.make_sources().items()}
-        files |= {"assignment.yml": assignment.SETTINGS % checkstyle.version}
-        with temporary_directory() as directory:
-            write_files(directory, {**files, assignment.TEST_FILE: assignment.TESTS})
+        with create_directory(assignment.make_folder(assignment.SETTINGS % checkstyle.version)) as directory:
             version, _warnings = self._client.prepare_exercise(directory)
         return self._client.exercises.publish("benchmark", version).id

@@ -75,13 +75,13 @@ CHECKSTYLE = Tool(
 def run_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> None:
     """Run `javac`, and then `java` for each test."""
     with compile_files(jdk, submission.files) as directory:
-        _check_outputs(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
+        check_outputs(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
 
 
 def run_source(jdk: Jdk, submission: Submission) -> None:
     """Run `java Main.java` for each test."""
     with create_directory(submission.files) as directory:
-        _check_outputs(directory, submission, jdk.java, "Main.java")
+        check_outputs(directory, submission, jdk.java, "Main.java")
 
 
 def judge_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> Verdict:
@@ -109,12 +109,13 @@ def run_junit(jdk: Jdk, junit: Tool, submission: Submission) -> None:
         _run_tool(directory, jdk, junit, "MainTest")
 
 
-def grade_exercise(jdk: Jdk, sources: Mapping[str, str]) -> None:
+def grade_exercise(jdk: Jdk, sources: Mapping[str, str], *, checks_style: bool = True) -> None:
     """Run `javac`, JUnit's launcher and Checkstyle, once each. Nothing checks the code rule."""
     files = {**sources, assignment.TEST_FILE: assignment.TESTS}
     with compile_files(jdk, files, "-cp", JUNIT_5.class_path) as directory:
         _run_tool(directory, jdk, JUNIT_5, assignment.TEST_CLASS)
-        _run_tool(directory, jdk, CHECKSTYLE, *sources)
+        if checks_style:
+            _run_tool(directory, jdk, CHECKSTYLE, *sources)
 
 
 @contextlib.contextmanager
@@ -179,7 +180,8 @@ def _run_tool(directory: Path, jdk: Jdk, tool: Tool, *operands: str) -> None:
     run_command(directory, jdk.java, "-cp", tool.class_path, *tool.command, *operands)
 
 
-def _check_outputs(directory: Path, submission: Submission, *argv: str | Path) -> None:
+def check_outputs(directory: Path, submission: Submission, *argv: str | Path) -> None:
+    """Run a command for each test of a submission. Raises `Unavailable` if an output is wrong."""
     for stdin, expected in submission.tests:
         if run_command(directory, *argv, stdin=stdin) != expected:
-            raise Unavailable("a submission failed with plain java: its output is wrong")
+            raise Unavailable(f"a submission failed with {argv[0]}: its output is wrong")

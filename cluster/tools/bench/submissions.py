@@ -69,10 +69,9 @@ class Submission:
 
     @property
     def request(self) -> Mapping[str, object]:
-        """The body of `POST /v1/run`."""
+        """The body of `POST /v1/run`. Unit tests have the default protection."""
         if self.junit:
-            unit_tests = {"files": {"MainTest.java": self.junit}, "protected": False}  # as with plain `java`
-            return {"source": self.source, "unit_tests": unit_tests}
+            return {"source": self.source, "unit_tests": {"files": {"MainTest.java": self.junit}}}
         tests = [{"stdin": stdin, "expected": expected} for stdin, expected in self.tests]
         return {"source": self.source, "tests": tests}
 

@@ -16,7 +16,7 @@ from cluster.errors import Unavailable
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import Jdk, find
 from cluster.tools import http_client
-from cluster.tools.bench import SETTLE_S, assignment, mistakes, plain, submissions
+from cluster.tools.bench import SETTLE_S, assignment, mistakes, plain, submissions, user_commands
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
 from cluster.tools.bench.exercise import Exercise
 from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, TIMEOUT_S, Tool
@@ -43,6 +43,7 @@ PATIENCE = {
 
 _JAVA_FLAGS = {"`javac`, `java`": (), "`javac`, `java -XX:+UseSerialGC`": ("-XX:+UseSerialGC",)}
 _SOURCE_LAUNCHER = "`java Main.java`"
+_CONSOLE_LAUNCHER = "`javac`, JUnit's console launcher"
 _JUNIT_5_KEY = f"{UNIT_TESTS} JUnit tests"
 _TITLES = {_JUNIT_5_KEY: f"{UNIT_TESTS} JUnit 5 tests"}
 """Names in tables, where they differ from those that programs find in the JSON."""
@@ -58,6 +59,8 @@ class Workload:
         commands: the ordinary ways to grade it without a cluster, by name. The fastest counts.
         tools: the programs that these need beside the JDK.
         prepare: called first, with the number of submissions.
+        clients, cores: how many submissions the cluster, and the plain commands, get at once.
+        is_class: `send` takes all submissions of a round, as a list.
     """
 
     name: str
@@ -67,6 +70,20 @@ class Workload:
     commands: Mapping[str, Callable[[Any], None]]
     tools: Sequence[Tool] = ()
     prepare: Callable[[int], None] = lambda _count: None
+    clients: int = CLIENTS
+    cores: int = CORES
+    is_class: bool = False
+
+    def measure_cluster(self, count: int) -> float:
+        """Return the cluster's submissions per second in a round of `count`."""
+        if self.is_class:
+            return count * drive(self.send, [[self.make() for _ in range(count)]]).per_s
+        return measure_rate(self.send, self.make, count, self.clients)
+
+    def measure_plain(self, name: str, count: int) -> float:
+        """Return the submissions per second of some plain commands, for a round of `count` on the cluster."""
+        plain_count = self.cores * math.ceil(count / PLAIN_DIVISOR / self.cores)
+        return measure_rate(self.commands[name], self.make, plain_count, self.cores)
 
 
 class Throughput(msgspec.Struct, frozen=True):
@@ -107,6 +124,7 @@ def measure(home: str, programs: int, base_port: int, log: Log) -> Report:
     log(f"starting a cluster with JDK {jdk.version}")
     with temporary_cluster(base_port, {"java.home": str(jdk.home), **PATIENCE}) as cluster:
         workloads = list_workloads(cluster.gateway_url, jdk)
+        workloads += _list_user_commands(cluster.gateway_url, jdk, workloads[0])
         measure_rate(workloads[0].send, workloads[0].make, CLIENTS, CLIENTS)
         time.sleep(SETTLE_S)
         throughputs = measure_throughputs(workloads, programs, log)
@@ -124,7 +142,7 @@ def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     compiled = {name: partial(plain.run_classes, jdk, flags) for name, flags in _JAVA_FLAGS.items()}
     # With several tests, `java Main.java` would compile for each.
     single = {**compiled, _SOURCE_LAUNCHER: partial(plain.run_source, jdk)}
-    junit_5 = {"`javac`, JUnit's console launcher": partial(plain.run_junit, jdk, JUNIT_5)}
+    junit_5 = {_CONSOLE_LAUNCHER: partial(plain.run_junit, jdk, JUNIT_5)}
     junit_4 = {"`javac`, `JUnitCore`": partial(plain.run_junit, jdk, JUNIT_4)}
     return [
         Workload("hello world", 1.9, submissions.make_hello, send, single),
@@ -147,6 +165,21 @@ def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     ]
 
 
+def _list_user_commands(gateway: str, jdk: Jdk, hello: Workload) -> list[Workload]:
+    grade = Workload(
+        "`javacluster grade` of a class, with hidden tests",
+        0.4,
+        assignment.make_sources,
+        partial(user_commands.grade_class, gateway),
+        {_CONSOLE_LAUNCHER: partial(plain.grade_exercise, jdk, checks_style=False)},
+        [JUNIT_5],
+        is_class=True,
+    )
+    name = "`javacluster run` of hello world, one after another"
+    send = partial(user_commands.run_program, gateway)
+    return [grade, Workload(name, 0.2, hello.make, send, hello.commands, clients=1, cores=1)]
+
+
 def measure_throughputs(workloads: Sequence[Workload], programs: int, log: Log) -> list[Throughput]:
     """Measure the workloads whose tools are installed."""
     throughputs = []
@@ -164,16 +197,14 @@ def _compare(workload: Workload, count: int) -> Throughput:
     """Alternate both sides, so that a change of the host's speed affects them alike."""
     warm_up = 2 * count  # compilers and warm pools adapt to a workload
     workload.prepare(warm_up + REPETITIONS * count)
-    commands = workload.commands
-    plain_count = CORES * math.ceil(count / PLAIN_DIVISOR / CORES)
-    trials = {name: measure_rate(run, workload.make, plain_count, CORES) for name, run in commands.items()}
+    trials = {name: workload.measure_plain(name, count) for name in workload.commands}
     fastest = max(trials, key=trials.__getitem__)
-    measure_rate(workload.send, workload.make, warm_up, CLIENTS)
-    ours = [measure_rate(workload.send, workload.make, count, CLIENTS)]
+    workload.measure_cluster(warm_up)
+    ours = [workload.measure_cluster(count)]
     theirs = [trials[fastest]]
     for _round in range(REPETITIONS - 1):
-        theirs.append(measure_rate(commands[fastest], workload.make, plain_count, CORES))
-        ours.append(measure_rate(workload.send, workload.make, count, CLIENTS))
+        theirs.append(workload.measure_plain(fastest, count))
+        ours.append(workload.measure_cluster(count))
     return Throughput(workload.name, statistics.median(ours), statistics.median(theirs), fastest)
 
 
@@ -290,6 +321,9 @@ def format_page(reports: Sequence[Report]) -> str:
         "and Google's configuration for the installed Checkstyle. Its time ends when the student has the "
         "stored result. Each submission passes all tests. The plain commands do not check the code rule. "
         "A workload is skipped if its Debian package is missing: `junit4`, `junit5` or `checkstyle`.",
+        "The cluster's JUnit tests have the default protection. `grade` and `run` are the real commands, "
+        "from their start to their exit. One `grade` gets the exercise without the code rule and Checkstyle, "
+        "and all submissions of a round: 40 by default. For `run`, both sides have one program at a time.",
         mistakes.describe_method(reports[0].with_mistakes),
         f"CPU-bound programs run one at a time, and the lowest CPU time of {REPETITIONS} runs counts. The "
         "cluster's is `cpu_s`, which excludes the start of the JVM. That of plain `java` includes it, with "

@@ -15,8 +15,7 @@ from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.published.version import Version
 from cluster.tools.bench import assignment as library
 from cluster.tools.bench.exam.material import Files, Material
-from cluster.tools.bench.plain import write_files
-from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench.plain import create_directory
 from cluster.tools.load_driver import Log
 
 _LAUNCHER = """import java.util.ArrayList;
@@ -46,11 +45,8 @@ def prepare(client: Client, folder: Path | None, cpu_s: int | None, log: Log) ->
         ConfigError: `publish` would refuse it, or it has no code for the students.
     """
     if folder is None:
-        files = {f"solution/{name}": text for name, text in library.make_sources().items()}
-        if cpu_s:
-            files["assignment.yml"] = f"limits: {{cpu_s: {cpu_s}}}\n"
-        with temporary_directory() as directory:
-            write_files(directory, {**files, library.TEST_FILE: library.TESTS})
+        settings = f"limits: {{cpu_s: {cpu_s}}}\n" if cpu_s else ""
+        with create_directory(library.make_folder(settings)) as directory:
             return prepare(client, directory, None, log)
     read: list[Assignment] = []
     grades: list[Grade] = []

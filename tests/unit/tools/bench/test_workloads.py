@@ -1,11 +1,13 @@
 """The benchmark of the README's workloads."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from cluster.tools import load_driver
 from cluster.tools.bench import workloads
 from cluster.tools.bench.mistakes import TITLE, Comparison, Measurement
 from cluster.tools.bench.plain import Tool
@@ -71,3 +73,10 @@ def test_json_has_the_workloads_under_each_name_of_the_part(measured_homes, part
     shown = json.loads(CliRunner().invoke(main, ["bench", f"--part={part}", "--json"]).stdout)
     assert [(name, len(reports)) for name, reports in shown.items()] == [("workloads", 1)]
     assert measured_homes == [""]
+
+
+def test_a_class_is_sent_at_once_and_its_rate_counts_each_submission(monkeypatch):
+    classes = []
+    monkeypatch.setattr(load_driver, "time", SimpleNamespace(perf_counter=lambda: 2.0 * len(classes)))
+    assert Workload("a", 1, str, classes.append, {}, is_class=True).measure_cluster(40) == 20
+    assert classes == [[""] * 40]
