@@ -10,7 +10,7 @@ import contextlib
 import os
 import subprocess
 import sys
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 
 import psutil
 
@@ -26,31 +26,25 @@ def describe_missing() -> str:
     return "" if len(os.sched_getaffinity(0)) > 1 else "it needs two CPU cores"
 
 
-class BusyCore:
-    """The core that is set aside, and is busy within `occupy`."""
+@contextlib.contextmanager
+def occupy_core(nodes: Collection[int]) -> Iterator[Callable[[int], None]]:
+    """Keep one core busy, and keep this process and the nodes with these process ids away from it.
 
-    def __init__(self) -> None:
-        self._all = os.sched_getaffinity(0)
-        self._busy = {max(self._all)}
-
-    @contextlib.contextmanager
-    def occupy(self, nodes: Collection[int]) -> Iterator[None]:
-        """Keep the core busy, and keep this process and the nodes with these process ids away from it."""
-        roots = [os.getpid(), *nodes]
-        with contextlib.ExitStack() as stack:
-            stack.callback(_pin_trees, roots, self._all)
-            _pin_trees(roots, self._all - self._busy)
-            for _ in range(BUSY_PROCESSES):
-                # With the kernel's autogroups, each session gets an equal share of the core.
-                command = [sys.executable, "-I", "-S", "-c", _LOOP, str(os.getpid())]
-                process = stack.enter_context(subprocess.Popen(command, start_new_session=True))
-                stack.callback(process.kill)
-                os.sched_setaffinity(process.pid, self._busy)
-            yield
-
-    def starve(self, node: int) -> None:
-        """Move the node with this process id, and its JVMs, to the busy core until `occupy` ends."""
-        _pin_trees([node], self._busy)
+    Yields a function that moves the node with a process id, and its JVMs, to the busy core.
+    """
+    cores = os.sched_getaffinity(0)
+    busy = {max(cores)}
+    roots = [os.getpid(), *nodes]
+    with contextlib.ExitStack() as stack:
+        stack.callback(_pin_trees, roots, cores)
+        _pin_trees(roots, cores - busy)
+        for _ in range(BUSY_PROCESSES):
+            # With the kernel's autogroups, each session gets an equal share of the core.
+            command = [sys.executable, "-I", "-S", "-c", _LOOP, str(os.getpid())]
+            process = stack.enter_context(subprocess.Popen(command, start_new_session=True))
+            stack.callback(process.kill)
+            os.sched_setaffinity(process.pid, busy)
+        yield lambda node: _pin_trees([node], busy)
 
 
 def _pin_trees(roots: Iterable[int], cores: Collection[int]) -> None:

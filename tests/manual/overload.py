@@ -124,9 +124,8 @@ def starve_only_follower(cluster):
         verdict, result = send(cluster, request)
         return f"{verdict} on the leader" if result.get("worker") == leader else verdict
 
-    core = busy_core.BusyCore()
-    with core.occupy(pids.values()), ThreadPoolExecutor(PROGRAMS) as threads:
-        core.starve(pids[starved])
+    with busy_core.occupy_core(pids.values()) as starve, ThreadPoolExecutor(PROGRAMS) as threads:
+        starve(pids[starved])
         results = Counter(threads.map(send_program, range(PROGRAMS)))
     print(f"{dict(results)}; the leader counted {dict(read_events(cluster))}")
 

@@ -9,9 +9,7 @@ from cluster.tools.drill.audit import Audit, Outage, audit_requests
 from cluster.tools.drill.load import Request
 
 NOTHING = history.History((), (), ())
-OFFSET = 1000.0
-"""UTC minus the monotonic clock in these tests."""
 
 
 def judged(*requests: Request, outages: Sequence[Outage] = (), logs: history.History = NOTHING) -> Audit:
-    return audit_requests(requests, outages, logs, OFFSET)
+    return audit_requests(requests, outages, logs)

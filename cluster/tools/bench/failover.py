@@ -25,7 +25,8 @@ from cluster.local import namespaces
 from cluster.local.cluster import LocalCluster
 from cluster.local.processes import wait_until
 from cluster.tools.bench.temporary import temporary_cluster
-from cluster.tools.drill import history
+from cluster.tools.drill import history, schedule
+from cluster.tools.drill.hosts import cut_links
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import Percentiles, join_page, machine, table
 
@@ -102,9 +103,8 @@ class _Failover:
 
     def __init__(self, cluster: LocalCluster, log: Log) -> None:
         self._cluster = cluster
-        self._layout = cluster.layout
         self._log = log
-        self._directories = [cluster.node_directory(node) for node in self._layout.ids()]
+        self._directories = [cluster.node_directory(node) for node in cluster.layout.ids()]
         self._sizes: dict[Path, int] = {}
         """The logs' lengths before the last fault: most of these logs is gossip."""
 
@@ -152,22 +152,14 @@ class _Failover:
     @contextlib.contextmanager
     def _inject(self, kind: Kind, node: int) -> Iterator[float]:
         """Cause a fault at a node, and yield its time; afterwards the node is back."""
-        network = self._layout.network
-        nodes = self._layout.ids()
-        others = [other for other in nodes if other != node]
-        links = [link for other in others for link in ((node, other), (other, node))]
-        begin = time.time()
         if kind in CUT:
-            assert network is not None  # noqa: S101  (`measure` leaves out what needs one)
-            namespaces.cut(network, links)
-            begin = time.time()  # the last firewall rule is in force now, the first a few milliseconds longer
+            links = schedule.select_links(schedule.Kind.CUT_LEADER, [node], self._cluster.layout.ids())
+            with cut_links(self._cluster, links):
+                yield time.time()  # the last firewall rule is in force now, the first a few ms longer
         else:
+            begin = time.time()
             self._cluster.kill(node, signal.SIGTERM if kind is Kind.HAND_OVER else signal.SIGKILL)
-        yield begin
-        if kind in CUT:
-            assert network is not None  # noqa: S101
-            namespaces.heal(network, nodes)
-        else:
+            yield begin
             wait_until(lambda: node not in self._cluster.pids(), RECOVERY_S)
             self._cluster.start(node)
         if not wait_until(lambda: self._is_back(node), RETURN_S):

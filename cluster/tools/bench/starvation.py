@@ -85,11 +85,10 @@ def measure(programs: int, base_port: int, log: Log) -> Report:
         steps = _calibrate(gateway)
         pids = cluster.pids()
         victim = min(set(range(1, PEERS + 1)) - {client.look(gateway).leader})
-        core = busy_core.BusyCore()
         watch = EjectionWatch(gateway)
-        with core.occupy(pids.values()), watch.observe():
+        with busy_core.occupy_core(pids.values()) as starve, watch.observe():
             log(f"{programs} programs while node {victim} is starved")
-            core.starve(pids[victim])
+            starve(pids[victim])
             begin = time.monotonic()
             starved = _send_all(gateway, steps, programs)
             cluster.stop(victim)

@@ -92,7 +92,6 @@ def audit_requests(
     requests: Sequence[Request],
     outages: Sequence[Outage],
     history: History,
-    utc_offset: float,
     owners: Callable[[str], Collection[int]] = lambda _job: (),
 ) -> Audit:
     """Judge every request and every run.
@@ -100,8 +99,7 @@ def audit_requests(
     Args:
         requests: the requests whose clients waited for the response.
         outages: all faults.
-        history: the nodes' logs.
-        utc_offset: UTC minus the monotonic clock.
+        history: the nodes' logs, in monotonic seconds too.
         owners: returns the gateways that may have run another job, given its name in the logs.
     """
     violations: list[str] = []
@@ -109,9 +107,10 @@ def audit_requests(
     refusals: Counter[str] = Counter()
     cut = 0
     for request in requests:
-        ends[_end_of(request)] += 1
-        if (text := _wrong_end(request)) is not None:
-            violations.append(text)
+        end, violation = _judge_end(request)
+        ends[end] += 1
+        if violation:
+            violations.append(violation)
         violations.extend(find_violations(f"request {request.number}", request.attempts, outages))
         cut += sum(attempt.status == 0 for attempt in request.attempts)
         refusals.update(reason_of(attempt) for attempt in request.attempts if attempt.status in RETRYABLE)
@@ -124,8 +123,8 @@ def audit_requests(
         for first, second in reruns
         if not any(
             outage.node in {first.node, *(owned.get(first.job) or owners(first.job))}
-            and outage.begin + utc_offset <= max(first.at, second.at) + SLACK_S
-            and outage.end + utc_offset >= min(first.at, second.at) - SLACK_S
+            and outage.begin <= max(first.at, second.at) + SLACK_S
+            and outage.end >= min(first.at, second.at) - SLACK_S
             for outage in outages
         )
     ]
@@ -135,10 +134,16 @@ def audit_requests(
     cuts = [outage for outage in outages if outage.leader and outage.signal == Kind.CUT_LEADER]
     single = [outage for outage in kills if _is_alone(outage, outages)]
     double = [outage for outage in kills if outage not in single]
-    to_leading, to_assignment, to_answer = failovers(requests, single, history, utc_offset)
-    _, double_to_assignment, _ = failovers(requests, double, history, utc_offset)
-    asked_to_leading, _, _ = failovers(requests, asked, history, utc_offset)
-    cut_to_leading, _, _ = failovers(requests, cuts, history, utc_offset)
+
+    def list_terms(_outage: Outage) -> Iterable[float]:
+        return (term.begin for term in history.terms)
+
+    def list_assignments(outage: Outage) -> Iterable[float]:
+        return (start.at for start in history.assigned if start.node != outage.node)
+
+    def list_answers(outage: Outage) -> Iterable[float]:
+        return (request.end for request in requests if request.is_correct and request.begin >= outage.begin)
+
     latency = [request.end - request.begin for request in requests if request.is_correct]
     return Audit(
         sent=len(requests),
@@ -152,12 +157,12 @@ def audit_requests(
         reruns=len(reruns) - len(unexplained),
         unexplained_reruns=len(unexplained),
         latency=Percentiles.of_any(latency),
-        to_leading=Percentiles.of_any(to_leading),
-        to_assignment=Percentiles.of_any(to_assignment),
-        to_answer=Percentiles.of_any(to_answer),
-        double_to_assignment=Percentiles.of_any(double_to_assignment),
-        asked_to_leading=Percentiles.of_any(asked_to_leading),
-        cut_to_leading=Percentiles.of_any(cut_to_leading),
+        to_leading=_measure_delays(single, list_terms),
+        to_assignment=_measure_delays(single, list_assignments),
+        to_answer=_measure_delays(single, list_answers),
+        double_to_assignment=_measure_delays(double, list_assignments),
+        asked_to_leading=_measure_delays(asked, list_terms),
+        cut_to_leading=_measure_delays(cuts, list_terms),
         violations=tuple(violations),
     )
 
@@ -170,42 +175,26 @@ def _is_alone(outage: Outage, outages: Iterable[Outage]) -> bool:
     )
 
 
-def failovers(
-    requests: Sequence[Request], outages: Iterable[Outage], history: History, utc_offset: float
-) -> tuple[list[float], list[float], list[float]]:
-    """Return the seconds from each fault to the next leader, its first assignment, and the next response."""
-    to_leading = []
-    to_assignment = []
-    to_answer = []
+def _measure_delays(
+    outages: Iterable[Outage], events: Callable[[Outage], Iterable[float]]
+) -> Percentiles | None:
+    """Return the statistics of the seconds from each fault to the first of its events after it."""
+    delays = []
     for outage in outages:
-        killed = outage.begin + utc_offset
-        led = [term.begin - killed for term in history.terms if term.begin >= killed]
-        assigned = [a.at - killed for a in history.assigned if a.at >= killed and a.node != outage.node]
-        answered = [r.end - outage.begin for r in requests if r.is_correct and r.begin >= outage.begin]
-        to_leading.extend(sorted(led)[:1])
-        to_assignment.extend(sorted(assigned)[:1])
-        to_answer.extend(sorted(answered)[:1])
-    return to_leading, to_assignment, to_answer
+        delays += sorted(at - outage.begin for at in events(outage) if at >= outage.begin)[:1]
+    return Percentiles.of_any(delays)
 
 
-def _end_of(request: Request) -> str:
+def _judge_end(request: Request) -> tuple[str, str]:
+    """Return how a request ended, and the violation if that is one."""
     last = request.attempts[-1]
     if request.is_correct:
-        return "answered"
+        return "answered", ""
     if last.status in RETRYABLE:
-        return "refused"
-    return "lost" if last.status in {0, GATEWAY_TIMEOUT} else "wrong"
-
-
-def _wrong_end(request: Request) -> str | None:
-    last = request.attempts[-1]
-    match _end_of(request):
-        case "lost":
-            return f"request {request.number} was lost: {last.status or 'no response'}, {last.message}"
-        case "wrong":
-            return f"request {request.number}: wrong response, {last.status}: {last.message[:200]}"
-        case _:
-            return None
+        return "refused", ""
+    if last.status in {0, GATEWAY_TIMEOUT}:
+        return "lost", f"request {request.number} was lost: {last.status or 'no response'}, {last.message}"
+    return "wrong", f"request {request.number}: wrong response, {last.status}: {last.message[:200]}"
 
 
 def name_of(job: str) -> str:

@@ -52,7 +52,7 @@ class Start(msgspec.Struct, frozen=True):
 
 
 class History(msgspec.Struct, frozen=True):
-    """The history of a drill; in Unix time."""
+    """The history of a drill."""
 
     terms: tuple[Term, ...]
     assigned: tuple[Start, ...]
@@ -75,16 +75,24 @@ class History(msgspec.Struct, frozen=True):
         return [pair for runs in by_job.values() for pair in itertools.pairwise(runs)]
 
 
-def read(directories: Iterable[Path], sizes: Mapping[Path, int] | None = None, since: float = 0.0) -> History:
+def read(
+    directories: Iterable[Path],
+    sizes: Mapping[Path, int] | None = None,
+    since: float = 0.0,
+    *,
+    utc_offset: float = 0.0,
+) -> History:
     """Read the verbose logs below these nodes' directories, rotated ones included.
 
     Only the lines from the time `since` on count. The `sizes` of files before then save reading them again.
+    Times are Unix times less `utc_offset`, which converts them to another clock.
     """
     lines: list[tuple[float, int, str]] = []
     for file in list_logs(directories):
         with file.open(encoding="utf-8", errors="replace") as stream:
             stream.seek((sizes or {}).get(file, 0))
-            lines.extend(line for line in _entries(stream) if line[0] >= since - TICK_S)
+            entries = ((at - utc_offset, node, text) for at, node, text in _entries(stream))
+            lines.extend(line for line in entries if line[0] >= since - TICK_S)
     return parse(sorted(lines, key=lambda line: line[0]))  # stable: a node logs several lines a millisecond
 
 

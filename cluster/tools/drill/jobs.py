@@ -85,20 +85,12 @@ class SentJob(msgspec.Struct, frozen=True):
         return next((sent for sent in self.sends if sent.status == ACCEPTED), None)
 
 
-class _Run(msgspec.Struct):
-    value: str | None = None
-
-
-class _Result(msgspec.Struct):
-    verdict: str
-    runs: list[_Run] = []
-
-
-class _Document(msgspec.Struct):
-    """The fields that the drill reads of a job's document."""
+class _Outcome(msgspec.Struct):
+    """A job's document without its age, which is another number each time."""
 
     status: str
-    result: _Result | None = None
+    result: Any = None
+    problem: Any = None
 
 
 class JobLoad:
@@ -247,15 +239,14 @@ class JobLoad:
 def _read(attempt: Attempt, text: str) -> Attempt:
     """Return the poll with what a job's document says: the program's value, or whatever came in its place."""
     try:
-        job = msgspec.json.decode(text, type=_Document)
-        if job.status == "pending":
-            return msgspec.structs.replace(attempt, message=job.status)
-        # The document also says how old the job is, which is another number each time.
-        document = msgspec.json.decode(text, type=dict[str, Any])
-        outcome = msgspec.json.encode([document["status"], document.get("result"), document.get("problem")])
-    except msgspec.DecodeError as error:
+        job = msgspec.json.decode(text, type=_Outcome)
+        runs = job.result.get("runs") if job.result and job.result["verdict"] == "ok" else None
+        value = runs[0].get("value") if runs else None
+    except (msgspec.DecodeError, AttributeError, LookupError) as error:
         return msgspec.structs.replace(attempt, message=f"{error}: {text[:200]}", outcome="unreadable")
-    message = outcome.decode()
-    if job.result is not None and job.result.verdict == "ok" and job.result.runs:
-        message = job.result.runs[0].value or message
-    return msgspec.structs.replace(attempt, message=message, outcome=hashlib.sha256(outcome).hexdigest())
+    if job.status == "pending":
+        return msgspec.structs.replace(attempt, message=job.status)
+    outcome = msgspec.json.encode(job)
+    return msgspec.structs.replace(
+        attempt, message=value or outcome.decode(), outcome=hashlib.sha256(outcome).hexdigest()
+    )

@@ -11,7 +11,7 @@ import msgspec
 
 from cluster.client import ClusterView
 from cluster.tools.drill.load import Request
-from cluster.tools.drill.schedule import GATEWAY_LINKS, PEER_LINKS, Kind
+from cluster.tools.drill.schedule import Kind
 from cluster.wire.health import Cause, Condition
 
 NAMED_S = 30.0
@@ -21,15 +21,14 @@ SERVICE_S = 10.0
 """How long a client may wait while no client at all gets a correct response."""
 
 _NETWORK = frozenset({Cause.UNREACHED, Cause.NO_CHANNEL, Cause.NO_HEARTBEATS})
-CAUSES: dict[Kind, frozenset[Cause]] = {
-    Kind.STARVE: frozenset({Cause.EJECTED}),
-    Kind.FILL_DISK: frozenset({Cause.DISK}),
-    Kind.FILL_LEADERS_DISK: frozenset({Cause.DISK}),
-    Kind.REMOVE_LIBJVM: frozenset({Cause.JDK}),
-    Kind.REMOVE_TZDB: frozenset({Cause.JDK}),
-    **dict.fromkeys(GATEWAY_LINKS | PEER_LINKS, _NETWORK),
+CAUSES = {
+    "starvation": frozenset({Cause.EJECTED}),
+    "disk": frozenset({Cause.DISK}),
+    "jdk": frozenset({Cause.JDK}),
+    "gateway-link": _NETWORK,
+    "peer-link": _NETWORK,
 }
-"""The causes of which status must show one, at one of the nodes that the fault hits."""
+"""For each family of faults, the causes of which status must show one, at a node that the fault hits."""
 
 
 class Degradation(msgspec.Struct, frozen=True):
@@ -72,7 +71,7 @@ class PartialResult(msgspec.Struct, frozen=True):
         """Yield the guarantees that did not hold."""
         subject = f"fault {self.number}, {self.kind}"
         if self.named_s is None or self.named_s > NAMED_S:
-            causes = " or ".join(sorted(CAUSES[self.kind]))
+            causes = " or ".join(sorted(CAUSES[self.kind.family]))
             yield f"{subject}: status did not show the cause {causes} within {NAMED_S:g} s"
         if self.silence_s > SERVICE_S:
             yield f"{subject}: no correct response for {self.silence_s:g} s"
@@ -92,7 +91,7 @@ class PartialResult(msgspec.Struct, frozen=True):
 def names_fault(view: ClusterView, kind: Kind, nodes: Sequence[int]) -> bool:
     """Whether a gateway's status is not healthy, and shows a cause of this kind at one of these nodes."""
     shown = {fault.cause for node in view.nodes if node.id in nodes for fault in node.faults}
-    return view.health != Condition.HEALTHY and not shown.isdisjoint(CAUSES[kind])
+    return view.health != Condition.HEALTHY and not shown.isdisjoint(CAUSES[kind.family])
 
 
 def audit_degradation(degradation: Degradation, requests: Sequence[Request]) -> PartialResult:

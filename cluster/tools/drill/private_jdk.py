@@ -30,7 +30,6 @@ class PrivateJdk:
             EnvironmentFault: the host has no JDK.
             StorageError: the copy can't be written.
         """
-        self.node = node
         self._home = cluster.directory / "jdk"
         copy_jdk(find("").home, self._home)
         document = cluster.layout.document(node)

@@ -21,15 +21,24 @@ from cluster.limits import MIB
 from cluster.local import namespaces, processes
 from cluster.local.cluster import READY_S, Layout, LocalCluster
 from cluster.tools.bench import HTTP_ABOVE_BASE
-from cluster.tools.drill import database, history, jobs_audit, timeline
+from cluster.tools.drill import history, hosts, jobs_audit, timeline
 from cluster.tools.drill.audit import Audit, Outage, audit_requests, format_lines
 from cluster.tools.drill.jobs import BURST, RESULT_TIMEOUT_S, JobLoad
 from cluster.tools.drill.jobs_audit import JobsAudit
 from cluster.tools.drill.load import PATIENCE_S, Load
-from cluster.tools.drill.new_host import replace_host
-from cluster.tools.drill.partial import PartialFailures, list_impossible
+from cluster.tools.drill.partial import JDK_NODE, PartialFailures, list_impossible
 from cluster.tools.drill.partial_audit import Degradation, PartialResult, audit_degradation
-from cluster.tools.drill.schedule import CUTS, PARTIAL, SELECTIONS, Fault, Kind, Targets, faults, partition
+from cluster.tools.drill.schedule import (
+    FOLLOWER,
+    GATEWAY,
+    LEADER,
+    PARTIAL,
+    SELECTIONS,
+    Fault,
+    Kind,
+    faults,
+    select_links,
+)
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import machine
 from cluster.wire.health import Condition
@@ -72,18 +81,6 @@ SETTINGS = {
 """Two slots per peer on any machine, and time enough for a program on a busy one; logs that hold a whole
 drill; no tokens, as only this machine reaches the gateways.
 """
-
-
-SIGNALS: dict[Kind, tuple[signal.Signals, tuple[str, ...]]] = {
-    Kind.KILL_LEADER: (signal.SIGKILL, ("leader",)),
-    Kind.KILL_FOLLOWER: (signal.SIGKILL, ("follower",)),
-    Kind.KILL_BOTH: (signal.SIGKILL, ("leader", "follower")),
-    Kind.KILL_GATEWAY: (signal.SIGKILL, ("gateway",)),
-    Kind.DRAIN_LEADER: (signal.SIGTERM, ("leader",)),
-    Kind.DRAIN_FOLLOWER: (signal.SIGTERM, ("follower",)),
-    Kind.DRAIN_GATEWAY: (signal.SIGTERM, ("gateway",)),
-}
-"""The signal of each kind, and the roles that get it; the other kinds take more than one step."""
 
 
 class Plan(msgspec.Struct, frozen=True):
@@ -151,6 +148,8 @@ class Drill:
         self._partial = PartialFailures(self._cluster)
         self._degradations: list[Degradation] = []
         self._outages: list[Outage] = []
+        self._hit: list[Outage] = []
+        """The outages from which the cluster has not recovered yet."""
         self._marks: list[timeline.Mark] = []
         self._violations: list[str] = []
         self._begin = 0.0
@@ -170,22 +169,16 @@ class Drill:
             else:
                 network = stack.enter_context(namespaces.namespaces(self._layout.ids()))
                 self._layout = msgspec.structs.replace(self._layout, network=network)
-            return self._run()
+            self._log(f"starting {self._plan.gateways} gateways and {self._plan.peers} peers")
+            self._cluster.make(self._layout)
+            stack.enter_context(self._partial.prepare(self._kinds))
+            stack.callback(self._cluster.down)
+            self._cluster.start()
+            self._cluster.wait_until_serving(READY_S)
+            wait_until(self._is_healthy, RECOVERY_S)
+            return self._run_under_load()
 
-    def _run(self) -> tuple[Report, str]:
-        plan = self._plan
-        self._log(f"starting {plan.gateways} gateways and {plan.peers} peers")
-        self._cluster.make(self._layout)
-        with self._partial.prepare(self._kinds):
-            try:
-                self._cluster.start()
-                self._cluster.wait_until_serving(READY_S)
-                wait_until(self._is_healthy, RECOVERY_S)
-                return self._loaded()
-            finally:
-                self._cluster.down()
-
-    def _loaded(self) -> tuple[Report, str]:
+    def _run_under_load(self) -> tuple[Report, str]:
         plan = self._plan
         addresses = {node: self._layout.http_url(node) for node in self._layout.gateway_ids()}
         load = Load(addresses, plan.clients, plan.rate, plan.seed)
@@ -195,7 +188,7 @@ class Drill:
         self._begin = time.monotonic()
         load.start()
         jobs.clients.start()
-        injected = self._inject_faults(self._begin + 60 * plan.minutes)
+        self._inject_faults(self._begin + 60 * plan.minutes)
         self._log_timed("the load stops; waiting for pending responses")
         if not all([load.stop(PATIENCE_S), jobs.clients.stop(RESULT_TIMEOUT_S + PATIENCE_S)]):
             self._violations.append("a client still waits for its response")
@@ -205,9 +198,9 @@ class Drill:
             stored = jobs.stored() - before if plan.jobs else None
         seconds = time.monotonic() - self._begin
         self._cluster.down()
-        logs = history.read(self._cluster.node_directory(node) for node in self._layout.ids())
+        logs = history.read(map(self._cluster.node_directory, self._layout.ids()), utc_offset=utc_offset)
         owners = jobs_audit.owners(jobs.done, self._layout.gateway_ids(), shared=bool(plan.jobs_store))
-        account = audit_requests(load.done, self._outages, logs, utc_offset, owners)
+        account = audit_requests(load.done, self._outages, logs, owners)
         kept = jobs_audit.audit_jobs(jobs.done, self._outages, stored)
         if missing := load.turns - len(load.done) + BURST * jobs.clients.turns - len(jobs.done):
             self._violations.append(f"{missing} requests did not finish")
@@ -218,7 +211,7 @@ class Drill:
             plan,
             f"{platform.system()}, {machine()}",
             round(seconds, 1),
-            injected,
+            len(self._marks),
             msgspec.structs.replace(account, violations=violations),
             self._without_cuts,
             kept,
@@ -226,7 +219,14 @@ class Drill:
             degraded,
             self._list_omitted(),
         )
-        return report, timeline.draw(self._timeline(load, logs, utc_offset, seconds))
+        title = (
+            f"javacluster drill, seed {plan.seed}: {plan.peers} peers, {plan.gateways} gateways, "
+            f"{len(load.done)} requests, {len(jobs.done)} jobs, {len(self._marks)} faults"
+        )
+        names = {node: f"peer {node}" for node in self._layout.peer_ids()}
+        names |= {node: f"gateway {node}" for node in addresses}
+        events = (logs.terms, self._outages, self._marks, load.done)
+        return report, timeline.draw(timeline.Timeline(title, self._begin, seconds, names, *events))
 
     def _list_omitted(self) -> dict[Kind, str]:
         missed = (self._kinds & PARTIAL) - {each.kind for each in self._degradations}
@@ -242,81 +242,79 @@ class Drill:
 
     # --- faults ------------------------------------------------------------------------------------
 
-    def _inject_faults(self, until: float) -> int:
-        """Cause one fault after another until the time is over; returns how many there were."""
-        injected = 0
+    def _inject_faults(self, until: float) -> None:
+        """Cause one fault after another until the time is over."""
         plan = self._plan
-        cuts = self._layout.network is not None
-        size = {"peers": plan.peers, "gateways": plan.gateways}
-        shared = bool(plan.jobs_store)
-        restarts = self._database_commands is not None
         for fault in faults(
-            plan.seed, **size, cuts=cuts, shared=shared, database=restarts, kinds=self._kinds
+            plan.seed,
+            peers=plan.peers,
+            gateways=plan.gateways,
+            cuts=not self._without_cuts,
+            shared=bool(plan.jobs_store),
+            database=self._database_commands is not None,
+            kinds=self._kinds,
         ):
             time.sleep(max(0.0, min(fault.pause_s, until - time.monotonic())))
-            if time.monotonic() >= until:
+            if (begin := time.monotonic()) >= until:
                 break
-            begin = time.monotonic()
             with self._record_errors(f"fault {fault.number}, {fault.kind}"):
                 self._inject(fault)
-            if not wait_until(self._is_healthy, RECOVERY_S):
+            if not self._await_recovery():
                 self._violations.append(
                     f"not healthy {RECOVERY_S:g} s after fault {fault.number}, {fault.kind}"
                 )
-            end = time.monotonic()
-            self._marks.append(
-                timeline.Mark(fault.number, fault.kind, begin - self._begin, end - self._begin)
-            )
-            injected += 1
-        return injected
+            self._marks.append(timeline.Mark(fault.number, fault.kind, begin, time.monotonic()))
 
     def _inject(self, fault: Fault) -> None:
+        kind = fault.kind
         leader = self._leader()
-        followers = [node for node in range(1, self._plan.peers + 1) if node != leader]
-        follower = followers[int(fault.pick * len(followers))]
+        followers = [node for node in self._layout.peer_ids() if node != leader]
         gateways = self._layout.gateway_ids()
         gateway = gateways[int(fault.pick * len(gateways))]
-        targets = {"leader": leader, "follower": follower, "gateway": gateway}
-        match fault.kind:
-            case Kind.KILL_TWO_LEADERS:
-                self._kill_two_leaders(fault, leader)
-            case Kind.PAUSE_LEADER | Kind.PAUSE_FOLLOWER:
-                self._pause(fault, leader if fault.kind is Kind.PAUSE_LEADER else follower, fault.outage_s)
-            case Kind.PAUSE_GATEWAY:
-                self._pause(fault, gateway, fault.outage_s + (LEASE_S if self._plan.jobs_store else 0.0))
-            case Kind.LOSE_GATEWAY:
-                self._lose(fault, gateway)
-            case Kind.RESTART_DATABASE:
-                self._restart_database(fault, gateway)
-            case _ if fault.kind in PARTIAL:
-                self._degrade(fault, Targets(leader, follower, gateway))
-            case _ if fault.kind in CUTS:
-                self._cut(fault, Targets(leader, follower, gateway))
-            case Kind.ROLL:
-                for node in (*followers, leader, *gateways):
-                    self._take_down(fault, signal.SIGTERM, node)
-            case _:
-                number, roles = SIGNALS[fault.kind]
-                self._take_down(fault, number, *(targets[role] for role in roles))
+        targets = {LEADER: leader, FOLLOWER: followers[int(fault.pick * len(followers))], GATEWAY: gateway}
+        nodes = (JDK_NODE,) if kind.family == "jdk" else tuple(targets[role] for role in kind.roles)
+        if kind is Kind.RESTART_DATABASE:
+            self._restart_database(fault, gateway)
+        elif kind is Kind.ROLL:
+            for node in (*followers, leader, *gateways):
+                self._await_recovery()
+                self._signal(fault, node)
+                self._restart(fault)
+        elif kind in PARTIAL:
+            self._log_fault(fault, *nodes)
+            degradation = self._partial.inject(fault, nodes, leader)
+            self._degradations.append(degradation)
+            self._record_hit(kind, nodes, degradation.begin, leader)
+        elif kind.family == "cut":
+            self._log_fault(fault, *nodes)
+            self._wait_for_jobs(*nodes)
+            self._record_hit(kind, nodes, time.monotonic(), leader)
+            with hosts.cut_links(self._cluster, select_links(kind, nodes, self._layout.ids())):
+                time.sleep(fault.outage_s)
+        elif kind.family == "SIGSTOP":
+            self._signal(fault, *nodes)
+            has_lease = kind is Kind.PAUSE_GATEWAY and self._plan.jobs_store
+            time.sleep(fault.outage_s + (LEASE_S if has_lease else 0.0))
+            self._cluster.kill(nodes[0], signal.SIGCONT)
+        else:
+            self._signal(fault, *dict.fromkeys(nodes))
+            if kind is Kind.LOSE_GATEWAY:
+                self._lose_disk(gateway)
+            elif kind is Kind.KILL_TWO_LEADERS and self._await_successor(leader):
+                self._signal(fault, self._leader())
+            self._restart(fault)
 
-    def _take_down(self, fault: Fault, number: signal.Signals, *nodes: int) -> None:
-        """Signal these nodes, wait until they have ended and the outage is over, start them again."""
-        self._log_timed(f"fault {fault.number}: {fault.kind}: node {', '.join(map(str, nodes))}")
+    def _signal(self, fault: Fault, *nodes: int) -> None:
+        self._log_fault(fault, *nodes)
         leader = self._leader()
-        affected = [self._signal(node, number, leader=node == leader) for node in nodes]
-        self._restart(fault, nodes, affected)
+        for node in nodes:
+            self._wait_for_jobs(node)
+            self._record_hit(fault.kind.family, [node], time.monotonic(), leader)
+            self._cluster.kill(node, signal.Signals[fault.kind.family])
 
-    def _kill_two_leaders(self, fault: Fault, first: int) -> None:
-        self._log_timed(f"fault {fault.number}: {fault.kind}: first node {first}")
-        affected = [self._signal(first, signal.SIGKILL, leader=True)]
-        second = first
-        if wait_until(lambda: self._leader_now() not in {None, first}, ELECTION_S):
-            second = self._leader()
-            self._log_timed(f"fault {fault.number}: then node {second}")
-            affected.append(self._signal(second, signal.SIGKILL, leader=True))
-        self._restart(fault, tuple(dict.fromkeys((first, second))), affected)
-
-    def _restart(self, fault: Fault, nodes: tuple[int, ...], affected: list[Outage]) -> None:
+    def _restart(self, fault: Fault) -> None:
+        """Wait until the nodes that got a signal have ended and the outage is over, and start them again."""
+        nodes = tuple(outage.node for outage in self._hit)
         if not wait_until(lambda: not self._running(nodes), EXIT_S):
             self._violations.append(f"node {nodes} did not end within {EXIT_S:g} s of {fault.kind}")
             for node in self._running(nodes):
@@ -324,17 +322,13 @@ class Drill:
         if fault.kind is not Kind.ROLL:
             time.sleep(fault.outage_s)
         self._cluster.start(*nodes)
-        self._await_recovery(affected)
 
-    def _lose(self, fault: Fault, gateway: int) -> None:
-        """Kill a gateway for good; a new host gets its place once others have answered for all its jobs."""
-        self._log_timed(f"fault {fault.number}: {fault.kind}: node {gateway}")
-        affected = [self._signal(gateway, signal.SIGKILL, leader=False)]
-        replace_host(self._cluster, gateway)
+    def _lose_disk(self, gateway: int) -> None:
+        """Give a killed gateway a new host, and wait until others have answered for all its jobs."""
+        hosts.replace_host(self._cluster, gateway)
         if not wait_until(lambda: not self._jobs.count_pending(gateway), TAKEN_OVER_S):
             left = self._jobs.count_pending(gateway)
             self._violations.append(f"nobody answered for {left} jobs of gateway {gateway}, which was lost")
-        self._restart(fault, (gateway,), affected)
 
     def _restart_database(self, fault: Fault, gateway: int) -> None:
         """Stop the database, every second time beyond the leases; no rerun is excused by that."""
@@ -343,13 +337,13 @@ class Drill:
         seconds = fault.outage_s + (LEASE_S if len(self._database_restarts) % 2 else 0.0)
         self._log_timed(f"fault {fault.number}: {fault.kind}: down for {seconds:g} s")
         self._wait_for_jobs(gateway)
-        database.run_command(stop)
+        hosts.run_database_command(stop)
         try:
             self._database_restarts.append(sum(map(self._jobs.count_pending, self._layout.gateway_ids())))
             time.sleep(seconds)
             noticed = wait_until(lambda: not self._has_store(gateway), NOTICED_S)
         finally:
-            database.run_command(start)
+            hosts.run_database_command(start)
         if not noticed:
             self._violations.append(f"fault {fault.number}: gateway {gateway} reports no database failure")
 
@@ -357,62 +351,24 @@ class Drill:
         view = self._cluster.look(gateway)
         return view is None or view.job_store is None or view.job_store.ok
 
-    def _pause(self, fault: Fault, node: int, seconds: float) -> None:
-        self._log_timed(f"fault {fault.number}: {fault.kind}: node {node} for {seconds:g} s")
-        affected = [self._signal(node, signal.SIGSTOP, leader=node == self._leader())]
-        time.sleep(seconds)
-        self._cluster.kill(node, signal.SIGCONT)
-        self._await_recovery(affected)
-
-    def _cut(self, fault: Fault, targets: Targets) -> None:
-        network = self._layout.network
-        assert network is not None  # noqa: S101  (without a network the schedule has no cuts)
-        nodes = self._layout.ids()
-        affected, links = partition(fault.kind, targets, nodes)
-        who = ", ".join(map(str, sorted(affected)))
-        self._log_timed(f"fault {fault.number}: {fault.kind}: node {who} for {fault.outage_s:g} s")
-        self._wait_for_jobs(*affected)
-        begin = time.monotonic()
-        namespaces.cut(network, links)
-        time.sleep(fault.outage_s)
-        namespaces.heal(network, nodes)
-        self._await_recovery(
-            [Outage(node, fault.kind.value, begin, begin, leader=node == targets.leader) for node in affected]
-        )
-
-    def _degrade(self, fault: Fault, targets: Targets) -> None:
-        self._log_timed(f"fault {fault.number}: {fault.kind}")
-        degradation = self._partial.inject(fault, targets)
-        self._degradations.append(degradation)
-        self._log_timed(f"fault {fault.number}: node {', '.join(map(str, degradation.nodes))} repaired")
-        begin = degradation.begin
-        self._await_recovery(
-            [
-                Outage(node, fault.kind.value, begin, begin, node == targets.leader)
-                for node in degradation.nodes
-            ]
-        )
-
     def _wait_for_jobs(self, *nodes: int) -> None:
         """Wait until a gateway among the nodes has jobs without a response, and is sent more."""
         for gateway in set(nodes) & set(self._layout.gateway_ids()):
             if self._plan.jobs:
                 self._jobs.wait_until_accepted(gateway, BURST_S)
 
-    def _signal(self, node: int, number: signal.Signals, *, leader: bool) -> Outage:
-        self._wait_for_jobs(node)
-        begin = time.monotonic()
-        self._cluster.kill(node, number)
-        return Outage(node, number.name, begin, begin, leader)
+    def _record_hit(self, cause: str, nodes: Sequence[int], begin: float, leader: int) -> None:
+        self._hit += [Outage(node, cause, begin, begin, node == leader) for node in nodes]
 
-    def _await_recovery(self, affected: list[Outage]) -> None:
-        """Wait until the cluster has recovered, and record these faults as ended only then.
+    def _await_recovery(self) -> bool:
+        """Return whether the cluster recovers in time, and record the outages as ended only then.
 
         Until then they explain broken connections and jobs that run again.
         """
-        wait_until(self._is_healthy, RECOVERY_S)
-        end = time.monotonic()
-        self._outages.extend(msgspec.structs.replace(outage, end=end) for outage in affected)
+        is_healthy = wait_until(self._is_healthy, RECOVERY_S)
+        self._outages += [msgspec.structs.replace(outage, end=time.monotonic()) for outage in self._hit]
+        self._hit.clear()
+        return is_healthy
 
     # --- state of the cluster ----------------------------------------------------------------------
 
@@ -420,11 +376,13 @@ class Drill:
         return [node for node in self._cluster.pids() if node in nodes]
 
     def _leader(self) -> int:
-        wait_until(lambda: self._leader_now() is not None, ELECTION_S)
-        leader = self._leader_now()
-        if leader is None:
+        self._await_successor(None)
+        if (leader := self._leader_now()) is None:
             raise Unavailable(f"no leader within {ELECTION_S:g} s")
         return leader
+
+    def _await_successor(self, leader: int | None) -> bool:
+        return wait_until(lambda: self._leader_now() not in {None, leader}, ELECTION_S)
 
     def _leader_now(self) -> int | None:
         return next(
@@ -449,40 +407,8 @@ class Drill:
     def _log_timed(self, text: str) -> None:
         self._log(f"{time.monotonic() - self._begin:7.1f} s  {text}")
 
-    def _timeline(
-        self, load: Load, logs: history.History, utc_offset: float, seconds: float
-    ) -> timeline.Timeline:
-        begin = self._begin
-        utc = self._begin + utc_offset
-        names = {node: f"peer {node}" for node in range(1, self._plan.peers + 1)}
-        names |= {node: f"gateway {node}" for node in self._layout.gateway_ids()}
-        return timeline.Timeline(
-            f"javacluster drill, seed {self._plan.seed}: {self._plan.peers} peers, "
-            f"{self._plan.gateways} gateways, {len(load.done)} requests, {len(self._jobs.done)} jobs, "
-            f"{len(self._marks)} faults",
-            seconds,
-            names,
-            [
-                msgspec.structs.replace(
-                    term,
-                    begin=max(0.0, term.begin - utc),
-                    end=None if term.end is None else max(0.0, term.end - utc),
-                )
-                for term in logs.terms
-            ],
-            [msgspec.structs.replace(s, begin=s.begin - begin, end=s.end - begin) for s in self._outages],
-            self._marks,
-            [
-                msgspec.structs.replace(
-                    request,
-                    attempts=tuple(
-                        msgspec.structs.replace(t, begin=t.begin - begin, end=t.end - begin)
-                        for t in request.attempts
-                    ),
-                )
-                for request in load.done
-            ],
-        )
+    def _log_fault(self, fault: Fault, *nodes: int) -> None:
+        self._log_timed(f"fault {fault.number}: {fault.kind}: node {', '.join(map(str, nodes))}")
 
 
 def summary(report: Report) -> list[str]:

@@ -10,7 +10,7 @@ import msgspec
 
 from cluster.tools.drill.audit import Outage
 from cluster.tools.drill.history import Term
-from cluster.tools.drill.load import Request
+from cluster.tools.drill.load import RETRYABLE, Request
 from cluster.tools.reports import INK, Canvas
 
 WIDTH = 1200
@@ -32,7 +32,7 @@ REFUSED = "#dd6b20"
 
 
 class Mark(msgspec.Struct, frozen=True):
-    """A fault of the schedule; seconds from the drill's start."""
+    """A fault of the schedule."""
 
     number: int
     label: str
@@ -41,9 +41,10 @@ class Mark(msgspec.Struct, frozen=True):
 
 
 class Timeline(msgspec.Struct, frozen=True):
-    """Everything that is drawn; all times are seconds from the drill's start."""
+    """Everything that is drawn; all times are monotonic seconds, and the drill lasted `seconds`."""
 
     title: str
+    begin: float
     seconds: float
     nodes: dict[int, str]
     terms: Sequence[Term]
@@ -54,7 +55,7 @@ class Timeline(msgspec.Struct, frozen=True):
 
 def draw(line: Timeline) -> str:
     """Draw the whole timeline; returns an SVG document."""
-    canvas = _Canvas(line.seconds)
+    canvas = _Canvas(line.begin, line.seconds)
     canvas.text(LEFT, 22, line.title, size=15)
     top = 44.0
     bottom = top + ROW * len(line.nodes) + GAP + BARS + GAP + DOTS
@@ -66,12 +67,12 @@ def draw(line: Timeline) -> str:
     top = _rates(canvas, line, top) + GAP
     top = _latencies(canvas, line, top) + 16
     for second in range(0, int(line.seconds) + 1, _step(line.seconds)):
-        canvas.text(canvas.x(second), top, f"{second} s", size=10, anchor="middle")
+        canvas.text(canvas.x(line.begin + second), top, f"{second} s", size=10, anchor="middle")
     top += 22
     for at, mark in enumerate(line.marks):
         column = at % 3
         row = at // 3
-        text = f"{mark.number}: {mark.label}, {mark.begin:.0f} to {mark.end:.0f} s"
+        text = f"{mark.number}: {mark.label}, {mark.begin - line.begin:.0f} to {mark.end - line.begin:.0f} s"
         canvas.text(LEFT + column * 370, top + 14 * row, text, size=10)
     height = top + 14 * math.ceil(len(line.marks) / 3) + 10
     return canvas.render(WIDTH, height)
@@ -80,20 +81,21 @@ def draw(line: Timeline) -> str:
 def _nodes(canvas: _Canvas, line: Timeline, top: float) -> float:
     """Draw one row per node: running, leading, stopped, away or cut off; returns the lower edge."""
     rows = {node: top + ROW * at for at, node in enumerate(line.nodes)}
+    last = line.begin + line.seconds
     for node, name in line.nodes.items():
         canvas.text(LEFT - 6, rows[node] + 11, name, anchor="end")
-        canvas.bar(0, line.seconds, rows[node], ROW - 5, ALIVE)
+        canvas.bar(line.begin, last, rows[node], ROW - 5, ALIVE)
     terms = sorted(line.terms, key=lambda term: term.begin)
     for at, term in enumerate(terms):
-        following = terms[at + 1].begin if at + 1 < len(terms) else line.seconds
+        following = terms[at + 1].begin if at + 1 < len(terms) else last
         affected = [
             outage.begin
             for outage in line.outages
             if outage.node == term.node and outage.begin > term.begin and outage.signal.startswith("SIG")
         ]
-        end = min([following, line.seconds if term.end is None else term.end, *affected])
+        end = min([following, last if term.end is None else term.end, *affected])
         tip = f"node {term.node} leads epoch {term.epoch}"
-        canvas.bar(term.begin, max(end, term.begin), rows[term.node], ROW - 5, LEADING, tip)
+        canvas.bar(max(term.begin, line.begin), end, rows[term.node], ROW - 5, LEADING, tip)
     legend = "green leads, red away, orange stopped, violet cut off or degraded"
     canvas.text(WIDTH - RIGHT, 22, legend, size=10, anchor="end")
     for outage in line.outages:
@@ -105,17 +107,19 @@ def _nodes(canvas: _Canvas, line: Timeline, top: float) -> float:
 
 def _rates(canvas: _Canvas, line: Timeline, top: float) -> float:
     """Draw the correct responses and refusals in each second; returns the lower edge."""
-    correct = Counter(int(request.end) for request in line.requests if request.is_correct)
-    refused = Counter(int(t.end) for r in line.requests for t in r.attempts if t.status in {429, 503})
+    correct = Counter(int(request.end - line.begin) for request in line.requests if request.is_correct)
+    attempts = (attempt for request in line.requests for attempt in request.attempts)
+    refused = Counter(int(attempt.end - line.begin) for attempt in attempts if attempt.status in RETRYABLE)
     most = max([1, *(correct[second] + refused[second] for second in {*correct, *refused})])
     canvas.text(LEFT - 6, top + 10, f"{most}/s", anchor="end")
     canvas.text(LEFT - 6, top + BARS, "0", anchor="end")
     canvas.text(LEFT, top - 5, "responses per second (green correct, orange refused)", size=10)
     for second in sorted({*correct, *refused}):
+        at = line.begin + second
         height = BARS * correct[second] / most
-        canvas.bar(second, second + 0.9, top + BARS - height, height, LEADING)
+        canvas.bar(at, at + 0.9, top + BARS - height, height, LEADING)
         above = BARS * refused[second] / most
-        canvas.bar(second, second + 0.9, top + BARS - height - above, above, REFUSED)
+        canvas.bar(at, at + 0.9, top + BARS - height - above, above, REFUSED)
     canvas.line(LEFT, top + BARS, WIDTH - RIGHT, top + BARS, INK, 0.5)
     return top + BARS
 
@@ -147,12 +151,13 @@ def _step(seconds: float) -> int:
 class _Canvas(Canvas):
     """A canvas whose x axis is the time."""
 
-    def __init__(self, seconds: float) -> None:
+    def __init__(self, begin: float, seconds: float) -> None:
         super().__init__()
+        self._begin = begin
         self._scale = (WIDTH - LEFT - RIGHT) / max(seconds, 1.0)
 
     def x(self, seconds: float) -> float:
-        return LEFT + seconds * self._scale
+        return LEFT + (seconds - self._begin) * self._scale
 
     def bar(self, begin: float, end: float, y: float, height: float, colour: str, tip: str = "") -> None:
         self.rectangle(self.x(begin), y, max(0.5, (end - begin) * self._scale), height, colour, tip)

@@ -18,9 +18,8 @@ def test_only_the_victim_shares_the_busy_core_and_only_within_the_block(monkeypa
         subprocess.Popen(["cat"], stdin=subprocess.PIPE) as other,
     ):
         children = set(psutil.Process().children())
-        core = busy_core.BusyCore()
-        with core.occupy([victim.pid, other.pid]):
-            core.starve(victim.pid)
+        with busy_core.occupy_core([victim.pid, other.pid]) as starve:
+            starve(victim.pid)
             (busy,) = set(psutil.Process().children()) - children
             assert os.sched_getaffinity(victim.pid) == os.sched_getaffinity(busy.pid) == {max(cores)}
             assert os.sched_getaffinity(other.pid) == os.sched_getaffinity(0) == cores - {max(cores)}

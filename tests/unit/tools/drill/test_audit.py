@@ -9,7 +9,7 @@ import pytest
 from cluster.tools.drill import history, timeline
 from cluster.tools.drill.audit import Outage, audit_requests
 from cluster.tools.drill.load import Attempt, Request, program
-from tests.support.drill import OFFSET, judged
+from tests.support.drill import judged
 
 
 def correct(
@@ -74,7 +74,7 @@ def test_one_job_for_two_requests_is_a_violation() -> None:
 
 
 def test_rerun_needs_a_worker_outage() -> None:
-    runs = (history.Start("aa", 1, OFFSET + 10, (3, 1)), history.Start("aa", 2, OFFSET + 12, (3, 2)))
+    runs = (history.Start("aa", 1, 10, (3, 1)), history.Start("aa", 2, 12, (3, 2)))
     logs = history.History((), (), runs)
     affected = judged(outages=[Outage(1, "SIGKILL", 11.0, 15.0)], logs=logs)
     assert (affected.reruns, affected.unexplained_reruns, affected.violations) == (1, 0, ())
@@ -86,9 +86,9 @@ def test_rerun_needs_a_worker_outage() -> None:
 def test_a_failover_lasts_until_another_leader_assigns_and_a_later_request_is_answered() -> None:
     outages = [Outage(3, "SIGKILL", 20.0, 25.0, leader=True), Outage(4, "SIGKILL", 30.0, 35.0)]
     assigned = (
-        history.Start("aa", 3, OFFSET + 19.9),
-        history.Start("bb", 5, OFFSET + 20.4),
-        history.Start("cc", 5, OFFSET + 21.0),
+        history.Start("aa", 3, 19.9),
+        history.Start("bb", 5, 20.4),
+        history.Start("cc", 5, 21.0),
     )
     account = judged(
         correct(1, 19.5, 20.2),
@@ -105,7 +105,7 @@ def test_a_failover_lasts_until_another_leader_assigns_and_a_later_request_is_an
 @pytest.mark.parametrize(("other", "alone"), [(20.0, False), (21.0, False), (30.0, True)])
 def test_double_failure_is_reported_separately(other: float, alone: bool) -> None:
     outages = [Outage(3, "SIGKILL", 20.0, 25.0, leader=True), Outage(4, "SIGKILL", other, other + 5)]
-    assigned = (history.Start("bb", 5, OFFSET + 20.4),)
+    assigned = (history.Start("bb", 5, 20.4),)
     account = judged(correct(), outages=outages, logs=history.History((), assigned, ()))
     assert (account.to_assignment is not None, account.double_to_assignment is None) == (alone, alone)
 
@@ -113,8 +113,8 @@ def test_double_failure_is_reported_separately(other: float, alone: bool) -> Non
 def test_a_job_cancelled_with_its_gateway_may_run_again() -> None:
     """W9: the job's gateway was cut off for long, and sends the job again when it is back."""
     runs = (
-        history.Start("aaaaaaaa", 1, OFFSET + 20, (1, 1)),
-        history.Start("aaaaaaaa", 2, OFFSET + 28, (2, 1)),
+        history.Start("aaaaaaaa", 1, 20, (1, 1)),
+        history.Start("aaaaaaaa", 2, 28, (2, 1)),
     )
     asked = correct(1, 20.0, 29.0, job="aaaaaaaa" + 24 * "0")
     logs = history.History((), (), runs)
@@ -124,12 +124,10 @@ def test_a_job_cancelled_with_its_gateway_may_run_again() -> None:
 
 
 def test_gateway_outage_explains_a_rerun() -> None:
-    runs = (history.Start("aa", 1, OFFSET + 20, (1, 1)), history.Start("aa", 2, OFFSET + 28, (2, 1)))
+    runs = (history.Start("aa", 1, 20, (1, 1)), history.Start("aa", 2, 28, (2, 1)))
     logs = history.History((), (), runs)
     for gateway, violations in ((6, 0), (0, 1)):
-        account = audit_requests(
-            [], [Outage(6, "SIGKILL", 21, 27)], logs, OFFSET, lambda _job, at=gateway: (at,)
-        )
+        account = audit_requests([], [Outage(6, "SIGKILL", 21, 27)], logs, lambda _job, at=gateway: (at,))
         assert len(account.violations) == violations
 
 
@@ -141,6 +139,7 @@ def test_programs_and_their_results_are_distinct() -> None:
 def test_timeline_is_well_formed_and_complete() -> None:
     line = timeline.Timeline(
         "a <title> & more",
+        5.0,
         60.0,
         {1: "peer 1", 2: "peer 2"},
         [history.Term(1, 1, 0.0), history.Term(2, 2, 20.5, 40.0)],
@@ -150,6 +149,6 @@ def test_timeline_is_well_formed_and_complete() -> None:
     )
     root = ET.fromstring(timeline.draw(line))
     texts = {element.text for element in root.iter("{http://www.w3.org/2000/svg}text")}
-    assert {"a <title> & more", "peer 2", "1: kill -9 leader, 20 to 25 s"} <= texts
+    assert {"a <title> & more", "peer 2", "1: kill -9 leader, 15 to 20 s"} <= texts
     tips = {element.text for element in root.iter("{http://www.w3.org/2000/svg}title")}
     assert {"node 1 leads epoch 1", "node 2 leads epoch 2", "SIGKILL, node 1"} <= tips

@@ -9,7 +9,7 @@ import pytest
 from cluster.core.effects import Log
 from cluster.tools.drill import history
 from cluster.tools.drill.audit import Outage
-from tests.support.drill import OFFSET, judged
+from tests.support.drill import judged
 from tests.support.express_scene import ExpressScene
 
 
@@ -79,6 +79,7 @@ def test_only_the_lines_after_a_size_and_a_time_are_read(tmp_path: Path) -> None
     found = history.read([tmp_path], {file: len(old)}, since=2.0005)
     assert found.assigned == (history.Start("0123abcd", 3, 3.0, (17, 2), worker=4),)
     assert (found.worker_losses, found.cancellations) == ((2.0,), (4.0,))
+    assert history.read([tmp_path], utc_offset=0.5).cancellations == (0.5, 3.5)
 
 
 def test_runs_of_one_job_are_paired_in_assignment_order() -> None:
@@ -89,7 +90,7 @@ def test_runs_of_one_job_are_paired_in_assignment_order() -> None:
 
 
 def test_paused_worker_may_run_a_stale_assignment() -> None:
-    late = history.Start("aa", 1, OFFSET + 15, (3, 1))
-    logs = history.History((), (), (late, history.Start("aa", 2, OFFSET + 12, (3, 2))))
+    late = history.Start("aa", 1, 15, (3, 1))
+    logs = history.History((), (), (late, history.Start("aa", 2, 12, (3, 2))))
     assert judged(outages=[Outage(1, "SIGSTOP", 10.0, 15.0)], logs=logs).violations == ()
     assert judged(outages=[Outage(2, "SIGSTOP", 10.0, 15.0)], logs=logs).violations

@@ -21,7 +21,7 @@ def list_violations(requests=(), **changes):
 
 
 def test_each_partial_failure_has_causes():
-    assert CAUSES.keys() == PARTIAL
+    assert CAUSES.keys() == {kind.family for kind in PARTIAL}
 
 
 def test_a_named_fault_with_steady_service_is_no_violation():

@@ -6,19 +6,11 @@ import itertools
 
 import pytest
 
-from cluster.tools.drill.schedule import (
-    CUTS,
-    GATEWAYS,
-    OUTAGES,
-    PARTIAL,
-    TWO_PEERS,
-    WEIGHTS,
-    Kind,
-    Targets,
-    faults,
-    partition,
-    select_links,
-)
+from cluster.tools.drill.schedule import OUTAGES, PARTIAL, Kind, faults, select_links
+
+CUTS = {kind for kind in Kind if kind.family == "cut"}
+TWO_PEERS = {Kind.KILL_BOTH, Kind.KILL_TWO_LEADERS, Kind.SPLIT}
+GATEWAYS = {kind for kind in OUTAGES if "GATEWAY" in kind.name} | {Kind.ROLL, Kind.SPLIT}
 
 
 def test_a_seed_decides_the_whole_schedule() -> None:
@@ -30,7 +22,7 @@ def test_a_seed_decides_the_whole_schedule() -> None:
 
 
 def test_every_fault_kind_occurs_in_each_round() -> None:
-    deal = sum(times for _, times in WEIGHTS)
+    deal = sum(kind.weight for kind in Kind)
     dealt = itertools.islice(
         faults(3, peers=5, gateways=2, cuts=True, shared=True, database=True, kinds=set(Kind)), deal
     )
@@ -64,12 +56,17 @@ def test_each_partial_failure_occurs_once_in_the_first_round_of_the_smallest_clu
 
 
 NODES = range(7)
-HIT = Targets(leader=2, follower=4, gateway=6)
+LEADER = 2
+
+
+def partition(kind):
+    affected = [{"leader": LEADER, "follower": 4, "gateway": 6}[role] for role in kind.roles]
+    return set(affected), select_links(kind, affected, NODES)
 
 
 @pytest.mark.parametrize("kind", sorted(CUTS))
 def test_partition_drops_only_links_of_affected_nodes(kind: Kind) -> None:
-    affected, links = partition(kind, HIT, NODES)
+    affected, links = partition(kind)
     assert links
     assert all(len({sender, receiver} & affected) in {1, 2} for sender, receiver in links)
     assert all(sender != receiver for sender, receiver in links)
@@ -78,15 +75,15 @@ def test_partition_drops_only_links_of_affected_nodes(kind: Kind) -> None:
 
 
 def test_one_way_partition_keeps_the_reverse_link() -> None:
-    others = {node for node in NODES if node != HIT.leader}
-    assert partition(Kind.MUTE_LEADER, HIT, NODES)[1] == {(HIT.leader, node) for node in others}
-    assert partition(Kind.DEAF_LEADER, HIT, NODES)[1] == {(node, HIT.leader) for node in others}
-    both = partition(Kind.CUT_LEADER, HIT, NODES)[1]
-    assert both == {pair for node in others for pair in ((HIT.leader, node), (node, HIT.leader))}
+    others = {node for node in NODES if node != LEADER}
+    assert partition(Kind.MUTE_LEADER)[1] == {(LEADER, node) for node in others}
+    assert partition(Kind.DEAF_LEADER)[1] == {(node, LEADER) for node in others}
+    both = partition(Kind.CUT_LEADER)[1]
+    assert both == {pair for node in others for pair in ((LEADER, node), (node, LEADER))}
 
 
 def test_a_split_leaves_a_majority_with_a_gateway() -> None:
-    affected, links = partition(Kind.SPLIT, HIT, NODES)
+    affected, links = partition(Kind.SPLIT)
     assert affected == {2, 4, 6}
     assert len(links) == 2 * 3 * 4
 
@@ -103,4 +100,4 @@ def test_a_split_leaves_a_majority_with_a_gateway() -> None:
     ],
 )
 def test_a_broken_link_drops_only_its_directions(kind, links):
-    assert select_links(kind, HIT) == links
+    assert partition(kind)[1] == links

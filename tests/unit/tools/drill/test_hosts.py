@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from cluster.local.cluster import Layout, LocalCluster
-from cluster.tools.drill.new_host import replace_host
+from cluster.tools.drill.hosts import replace_host
 
 
 def test_nothing_is_left_of_the_lost_disk_but_the_node_may_start(tmp_path: Path) -> None:
