@@ -20,7 +20,8 @@ from cluster.errors import RemoteProtocolError, Unavailable
 
 OK = 200
 JSON = {"Content-Type": "application/json"}
-METRICS_TIMEOUT_S = 90.0
+TIMEOUT_S = 300.0
+"""How long a response may take, also on a slow or busy host."""
 SILENCE_S = 30.0
 """How long `repeat_post` waits while no data comes at all."""
 
@@ -64,10 +65,18 @@ def request(
 
 
 def post_json(
-    url: str, document: object, timeout_s: float, pool: urllib3.PoolManager | None = None
+    url: str, document: object, timeout_s: float = TIMEOUT_S, pool: urllib3.PoolManager | None = None
 ) -> Response:
     """Post a JSON document; see `request`."""
     return request("POST", url, json.dumps(document), JSON, timeout_s, pool)
+
+
+def run_program(gateway: str, document: object) -> dict[str, Any]:
+    """Return the result of a request to `/v1/run`. Raises `Unavailable` if the response has none."""
+    response = post_json(f"{gateway}/v1/run", document)
+    if not (result := response.read_result()):
+        raise Unavailable(f"a program failed on the cluster: {response.text[:300]}")
+    return result
 
 
 def read_metric(node_url: str, name: str, label: str = "") -> list[float]:
@@ -76,7 +85,7 @@ def read_metric(node_url: str, name: str, label: str = "") -> list[float]:
     Raises:
         Unavailable: the node does not serve its metrics.
     """
-    response = request("GET", f"{node_url}/metrics", "", {}, METRICS_TIMEOUT_S)
+    response = request("GET", f"{node_url}/metrics", "", {}, TIMEOUT_S)
     if response.status != OK:
         raise Unavailable(f"no metrics at {node_url}: {response.text[:200]}")
     lines = (line for line in response.text.splitlines() if line.startswith((f"{name} ", f"{name}{{")))

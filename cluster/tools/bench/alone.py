@@ -111,7 +111,9 @@ class Driver(LineOnlyReceiver):
         elif request.op == "resume":
             self._runner.resume(request.id)
         else:
-            self._write(snapshot=attrs.asdict(self._runner.snapshot()), capacities=self._capacities)
+            self._write(
+                id=request.id, snapshot=attrs.asdict(self._runner.snapshot()), capacities=self._capacities
+            )
 
     def connectionLost(self, reason: object = None) -> None:
         """Stop the runner, then the reactor, at the end of the input."""

@@ -18,7 +18,6 @@ from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 
-TIMEOUT_S = 60.0
 WARM_UP_ROUNDS = 20
 RUN = "hello-world run"
 
@@ -80,7 +79,7 @@ def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
 
     def send(request: tuple[str, tuple[str, object, str]]) -> str:
         kind, (path, document, expected) = request
-        response = http_client.post_json(gateway + path, document, TIMEOUT_S, pool)
+        response = http_client.post_json(gateway + path, document, pool=pool)
         if response.status != http_client.OK or expected not in response.text:
             raise ClusterError(f"wrong response to {kind}: {response.status} {response.text[:300]}")
         return kind

@@ -2,124 +2,100 @@
 
 from __future__ import annotations
 
-import contextlib
 import resource
-import threading
-from queue import Empty, SimpleQueue
-from typing import Protocol
+import secrets
+from collections.abc import Callable, Sequence
+from functools import partial
 
+import attrs
 import urllib3
 
-from cluster.errors import Unavailable
+from cluster.java.jdk.find import Jdk
 from cluster.local.cluster import LocalCluster
 from cluster.tools import http_client
 from cluster.tools.bench import plain
-from cluster.tools.bench.driver import RunnerProcess
+from cluster.tools.bench.driver import Engine
 from cluster.tools.bench.programs import Workload
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
-from cluster.wire.jobs import Input, JobResult, Program, Source
-
-TIMEOUT_S = 120.0
-"""How long one response may take."""
+from cluster.tools.load_driver import Round, drive
+from cluster.wire.jobs import Input, Options, Program, Source
 
 
-class Backend(Protocol):
-    """One backend that compiles and runs programs."""
+@attrs.frozen
+class Backend:
+    """One way to compile and run programs.
+
+    Attributes:
+        perform: returns all output of a workload's program with a tag. Called from several threads.
+        cpu_s: returns the CPU seconds that the backend has used until now.
+        memory_mib: returns the memory of a waiting engine or node; for commands, the most that one used.
+        is_cold: each program starts new processes.
+    """
 
     name: str
+    perform: Callable[[Workload, str], str]
+    cpu_s: Callable[[], float]
+    memory_mib: Callable[[], float]
+    is_cold: bool = False
 
-    def perform(self, workload: Workload, tag: str) -> str:
-        """Compile and run one program; returns all of its output. Called from several threads."""
+    def measure(self, workload: Workload, count: int, clients: int = 1, pause_s: float = 0.0) -> Round[bool]:
+        """Run so many different programs. Each result says whether the response was wrong."""
 
-    def cpu_s(self) -> float:
-        """Return the CPU seconds that this backend has used until now."""
+        def is_wrong(tag: str) -> bool:
+            return workload.expected(tag) not in self.perform(workload, tag)
 
-    def memory_mib(self) -> float:
-        """Return the memory used while waiting for programs; for commands, the most that one ever used."""
+        tags = [secrets.token_hex(6) for _ in range(count)]
+        return drive(is_wrong, tags, clients, pause_s=pause_s, cpu_s=self.cpu_s)
 
 
-class Commands:
-    """`javac` and `java`, or `java` with a source file; each program starts new processes."""
+def use_commands(jdk: Jdk, class_path: str = ".", *, single_file: bool = False) -> Backend:
+    """Return `javac` and `java`, or `java` with a source file."""
 
-    def __init__(self, *, single_file: bool) -> None:
-        self.name = "java File.java" if single_file else "javac, java"
-        self._single = single_file
-
-    def perform(self, workload: Workload, tag: str) -> str:
-        """See `Backend`."""
+    def perform(workload: Workload, tag: str) -> str:
         name = f"P{tag}.java"
-        start = [name] if self._single else ["-cp", ".", f"P{tag}"]
+        java = (jdk.java, "-cp", class_path, name if single_file else f"P{tag}")
         with plain.create_directory({name: workload.source(tag)}) as directory:
-            calls = [] if self._single else [plain.execute(directory, ("javac", name))]
+            calls = [] if single_file else [plain.execute(directory, (jdk.javac, "-cp", class_path, name))]
             if not any(call.returncode for call in calls):
-                calls += [plain.execute(directory, ("java", *start, str(n))) for n in range(workload.inputs)]
+                calls += [plain.execute(directory, (*java, str(n))) for n in range(workload.inputs)]
         return "".join(call.stdout + call.stderr for call in calls)
 
-    def cpu_s(self) -> float:
-        """See `Backend`."""
-        return children_cpu_seconds()
-
-    def memory_mib(self) -> float:
-        """See `Backend`."""
+    def read_peak_mib() -> float:
         return resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss / 1024
 
+    name = "java File.java" if single_file else "javac, java"
+    return Backend(name, perform, children_cpu_seconds, read_peak_mib, is_cold=True)
 
-class Alone:
-    """The Java side of one node without a cluster around it, controlled over a pipe."""
 
-    name = "engine alone"
+def use_engine(engine: Engine, libraries: Sequence[str] = ()) -> Backend:
+    """Return the Java side of one node without a cluster around it."""
 
-    def __init__(self, runner: RunnerProcess) -> None:
-        self._runner = runner
-        self._waiting: dict[str, SimpleQueue[JobResult]] = {}
-        self._lock = threading.Lock()
-        threading.Thread(target=self._read, daemon=True).start()
-
-    def perform(self, workload: Workload, tag: str) -> str:
-        """See `Backend`."""
+    def perform(workload: Workload, tag: str) -> str:
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
-        program = Program((Source("", workload.source(tag)),), inputs=inputs)
-        with self._lock:
-            arrival = self._waiting[self._runner.submit(program)] = SimpleQueue()
-        try:
-            result = arrival.get(timeout=TIMEOUT_S)
-        except Empty:
-            raise Unavailable("the engine did not respond") from None
-        output = [result.compilation.text] if result.compilation else []
-        for run in result.runs:
+        options = Options(libraries=tuple(libraries))
+        result = engine.call(
+            "run", program=Program((Source("", workload.source(tag)),), inputs=inputs, options=options)
+        ).outcome
+        output = [result.compilation.text] if result and result.compilation else []
+        for run in result.runs if result else ():
             output += [(run.value or b"").decode(), run.stdout.decode(), run.stderr.decode()]
         return "".join(output)
 
-    def _read(self) -> None:
-        with contextlib.suppress(Unavailable, ValueError, OSError):  # the engine has stopped
-            while (response := self._runner.read(None)).outcome:
-                with self._lock:
-                    self._waiting.pop(response.id).put(response.outcome)
-
-    def cpu_s(self) -> float:
-        """See `Backend`."""
-        return cpu_seconds([self._runner.pid])
-
-    def memory_mib(self) -> float:
-        """See `Backend`."""
-        return memory_mib([self._runner.pid])
+    pids = [engine.process.pid]
+    return Backend("engine alone", perform, partial(cpu_seconds, pids), partial(memory_mib, pids))
 
 
-class Gateway:
-    """A cluster of one gateway and three peers, used over HTTP with one connection per client."""
+def use_gateway(cluster: LocalCluster, pool: urllib3.PoolManager) -> Backend:
+    """Return a cluster, which is used over HTTP with one connection for each client."""
+    url = f"{cluster.gateway_url}/v1/run"
+    pids = cluster.pids().values()
 
-    name = "cluster, HTTP"
-
-    def __init__(self, cluster: LocalCluster, pool: urllib3.PoolManager) -> None:
-        self._url = f"{cluster.gateway_url}/v1/run"
-        self._pids = cluster.pids().values()
-        self._pool = pool
-
-    def perform(self, workload: Workload, tag: str) -> str:
-        """See `Backend`."""
-        tests = [{"args": [str(number)]} for number in range(workload.inputs)]
-        request = {"source": workload.source(tag), "tests": tests}
-        response = http_client.post_json(self._url, request, TIMEOUT_S, self._pool)
+    def perform(workload: Workload, tag: str) -> str:
+        request = {
+            "source": workload.source(tag),
+            "tests": [{"args": [str(n)]} for n in range(workload.inputs)],
+        }
+        response = http_client.post_json(url, request, pool=pool)
         if not (document := response.read_result()):
             return response.text
         output = [document["compilation"]["text"]]
@@ -127,10 +103,4 @@ class Gateway:
             output += [run.get("value") or "", run["stdout"], run["stderr"]]
         return "".join(output)
 
-    def cpu_s(self) -> float:
-        """See `Backend`."""
-        return cpu_seconds(self._pids)
-
-    def memory_mib(self) -> float:
-        """See `Backend`; of one node on average."""
-        return memory_mib(self._pids) / len(self._pids)
+    return Backend("cluster, HTTP", perform, partial(cpu_seconds, pids), lambda: memory_mib(pids) / len(pids))

@@ -13,6 +13,7 @@ from cluster.client import Client
 from cluster.client.dialogue import Dialogue
 from cluster.errors import ClusterError
 from cluster.tools.bench import SETTLE_S
+from cluster.tools.bench.submissions import make_hello
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load, measure_cores, memory_mib
 from cluster.tools.load_driver import Log, drive
@@ -25,7 +26,6 @@ WARM_UP_FACTOR = 2
 IDLE_S = 5.0
 """Seconds over which the CPU time of the idle cluster is measured."""
 
-_HELLO = 'public class Main { public static void main(String[] a) { System.out.print("TAG"); } }'
 _ECHO = """import java.util.Scanner;
 
 public class Main {
@@ -107,9 +107,9 @@ def _measure_phase(client: Client, nodes: Sequence[int], waiting: int, samples: 
 
 
 def _run_hello(client: Client) -> None:
-    tag = secrets.token_hex(8)
-    result = client.run(_HELLO.replace("TAG", tag))
-    _expect(result.runs[0].stdout if result.runs else result.message, tag)
+    hello = make_hello()
+    result = client.run(hello.source)
+    _expect(result.runs[0].stdout if result.runs else result.message, hello.tests[0][1])
 
 
 def _expect(output: object, expected: str) -> None:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import os
+import secrets
 import selectors
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
 from pathlib import Path
-from typing import IO, Any
+from queue import Empty, SimpleQueue
+from typing import IO, Any, cast
 
 import msgspec
 
@@ -61,16 +64,15 @@ class RunnerProcess:
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
         )
+        self.pid = self._process.pid
+        self._input, self._output = cast(
+            tuple[IO[bytes], IO[bytes]], (self._process.stdin, self._process.stdout)
+        )
         self._selector = selectors.DefaultSelector()
-        self._selector.register(_require_pipe(self._process.stdout), selectors.EVENT_READ)
+        self._selector.register(self._output, selectors.EVENT_READ)
         self._pending = b""
         self._jobs = 0
         self.start = self.read(START_S * self.patience)
-
-    @property
-    def pid(self) -> int:
-        """The process's id."""
-        return self._process.pid
 
     def read(self, patience_s: float | None = ANSWER_S) -> Reply:
         """Return the next line; without a deadline if `patience_s` is None.
@@ -81,7 +83,7 @@ class RunnerProcess:
         while b"\n" not in self._pending:
             if not self._selector.select(patience_s):
                 raise Unavailable(f"no response from the runner's process for {patience_s} s")
-            data = os.read(_require_pipe(self._process.stdout).fileno(), 1 << 16)
+            data = os.read(self._output.fileno(), 1 << 16)
             if not data:
                 raise Unavailable("the runner's process died")
             self._pending += data
@@ -90,9 +92,8 @@ class RunnerProcess:
 
     def send(self, **request: object) -> None:
         """Send one line to the process."""
-        pipe = _require_pipe(self._process.stdin)
-        pipe.write(msgspec.json.encode(request) + b"\n")
-        pipe.flush()
+        self._input.write(msgspec.json.encode(request) + b"\n")
+        self._input.flush()
 
     def submit(self, program: Program, remaining_s: float = 60.0) -> str:
         """Send a job without waiting for its outcome; returns its id."""
@@ -120,27 +121,48 @@ class RunnerProcess:
 
     def stop(self) -> int:
         """Close the process's input, wait for its end, and return its exit code."""
-        _require_pipe(self._process.stdin).close()
+        self._input.close()
         code = self._process.wait(ANSWER_S)
         self._selector.close()
-        _require_pipe(self._process.stdout).close()
+        self._output.close()
         return code
 
 
+class Engine:
+    """A started `alone.py` that several threads use at once. Calls raise `Unavailable` without a reply."""
+
+    def __init__(self, process: RunnerProcess) -> None:
+        self.process = process
+        self._waiting: dict[str, SimpleQueue[Reply]] = {}
+        self._sending = threading.Lock()
+        threading.Thread(target=self._pass_replies, daemon=True).start()
+
+    def call(self, op: str, **fields: object) -> Reply:
+        """Send a request, and wait for its reply."""
+        job = secrets.token_hex(16)
+        arrival = self._waiting[job] = SimpleQueue()
+        with self._sending:
+            self.process.send(op=op, id=job, **fields)
+        try:
+            return arrival.get(timeout=2 * ANSWER_S)
+        except Empty:
+            raise Unavailable("the engine did not respond") from None
+
+    def _pass_replies(self) -> None:
+        with contextlib.suppress(Unavailable, ValueError, OSError):  # the engine has stopped
+            while True:
+                reply = self.process.read(None)
+                self._waiting.pop(reply.id).put(reply)
+
+
 @contextlib.contextmanager
-def start_engine(**setup: object) -> Iterator[RunnerProcess]:
+def start_engine(**setup: object) -> Iterator[Engine]:
     """Yield a started `alone.py` with a temporary state. Raises `Unavailable` if it does not start."""
     with temporary_directory() as directory:
         runner = RunnerProcess(directory, **setup)
         try:
             if not runner.start.started:
                 raise Unavailable(runner.start.text)
-            yield runner
+            yield Engine(runner)
         finally:
             runner.stop()
-
-
-def _require_pipe(pipe: IO[bytes] | None) -> IO[bytes]:
-    if pipe is None:
-        raise RuntimeError("the process has no such pipe")
-    return pipe

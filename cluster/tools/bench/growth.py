@@ -5,26 +5,28 @@ The programs sleep, so that one small host can stand for many: only the slots li
 
 from __future__ import annotations
 
+import contextlib
 import secrets
 import time
-from collections.abc import Sequence
-from contextlib import closing
+from collections.abc import Iterator, Sequence
 from itertools import chain
+from typing import Any
 
 import attrs
 import msgspec
 
 from cluster import client
-from cluster.errors import Unavailable
-from cluster.local.cluster import PEERS, LocalCluster
-from cluster.local.processes import wait_until
-from cluster.tools import http_client
+from cluster.errors import EnvironmentFault, Unavailable
+from cluster.ids import Role
+from cluster.local import node_files
+from cluster.local.cluster import AUTHORITY, PEERS, Layout, LocalCluster
+from cluster.local.forks import forked
+from cluster.local.processes import Process, require_free, stop, wait_until
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.extra_workers import ExtraWorkers
-from cluster.tools.bench.plain import TIMEOUT_S
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import cpu_seconds, load, measure_cores
 from cluster.tools.bench.workloads import PATIENCE
+from cluster.tools.http_client import run_program
 from cluster.tools.load_driver import Log, Round, drive, pace
 from cluster.tools.reports import Measured, describe_run, join_page, machine, table
 
@@ -42,6 +44,9 @@ ROUNDS = 4
 QUIET_CORES = 1.0
 """The CPU use below which no compiler is starting any more."""
 QUIET_PATIENCE_S = 60.0
+READY_S = 600.0
+STOP_S = 30.0
+POLL_S = 0.5
 
 SETTINGS = {**PATIENCE, "work.slots": 1, "work.quantum_s": 0, "java.compiler_warmup_rounds": 1}
 """Without express slots: a sleeper that begins in one (T3) would raise the rate above that of the slots."""
@@ -102,22 +107,59 @@ def _measure_workers(count: int, base_port: int, log: Log) -> tuple[Step, ...]:
     """Start with the largest size, so that the compilers of all workers warm up in one pause."""
     log(f"starting {PEERS} peers and {count - FOLLOWERS} further workers")
     steps: list[Step] = []
-    with temporary_cluster(base_port, SETTINGS) as cluster, closing(ExtraWorkers(cluster)) as workers:
+    with (
+        temporary_cluster(base_port, SETTINGS) as cluster,
+        _start_workers(cluster, count - FOLLOWERS) as workers,
+    ):
 
         def list_pids() -> list[int]:
-            return [*cluster.pids().values(), *(process.pid for process in workers.processes.values())]
+            return [*cluster.pids().values(), *(process.pid for process in workers if process.alive())]
 
-        workers.start(count - FOLLOWERS)
         _send_rounds(cluster.gateway_url, count, 2, WARM_UP_SLEEP_S)
         time.sleep(SETTLE_S)
         wait_until(lambda: measure_cores(list_pids(), 1) < QUIET_CORES, QUIET_PATIENCE_S)
         for size in reversed(list_sizes(count)):
-            workers.shrink(max(size - FOLLOWERS, 0))
+            stop(workers[max(size - FOLLOWERS, 0) :], STOP_S)
             if size < FOLLOWERS:
                 _stop_follower(cluster)
             log(f"workers: {size}")
             steps.append(_measure_step(cluster.gateway_url, size, list_pids()))
     return tuple(reversed(steps))
+
+
+def describe_worker(layout: Layout, node: int) -> dict[str, Any]:
+    """Return a worker's `node.yml`: that of a peer, with itself as a further member."""
+    member = {**layout.member(node), "role": Role.WORKER.value}
+    del member["tcp"]
+    return {**layout.document(node), "members": [*layout.members(), member]}
+
+
+@contextlib.contextmanager
+def _start_workers(cluster: LocalCluster, count: int) -> Iterator[list[Process]]:
+    """Yield further workers that have joined with their slots. A `Layout` has only peers and gateways."""
+    nodes = range(PEERS + 1, PEERS + 1 + count)
+    for node in nodes:
+        require_free(cluster.layout.ports(node))
+        document = describe_worker(cluster.layout, node)
+        node_files.make_node(cluster.config_file(node), document, cluster.directory / AUTHORITY)
+    workers: list[Process] = []
+
+    def have_joined() -> bool:
+        for node, process in zip(nodes, workers, strict=True):
+            if not process.alive():
+                raise EnvironmentFault(f"worker {node} stopped: {cluster.last_words(node)}")
+        view = cluster.look()
+        return view is not None and {*nodes} <= {node.id for node in view.nodes if node.slots}
+
+    try:
+        if nodes:
+            with forked([cluster.config_file(node) for node in nodes]) as processes:
+                workers += processes
+        if not wait_until(have_joined, READY_S, POLL_S):
+            raise Unavailable(f"{count} workers were not ready after {READY_S:g} s")
+        yield workers
+    finally:
+        stop(workers, STOP_S)
 
 
 def _stop_follower(cluster: LocalCluster) -> None:
@@ -160,12 +202,10 @@ def _send_rounds(
 def _send(gateway: str, sleep_s: float) -> Completion:
     tag = secrets.token_hex(8)
     request = {"source": SOURCE, "args": [str(round(1000 * sleep_s)), tag]}
-    response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
-    at = time.monotonic()
-    result = response.read_result()
+    result = run_program(gateway, request)
     if [run["stdout"] for run in result.get("runs", ())] != [tag]:
-        raise Unavailable(f"a sleeping program failed: {response.text[:300]}")
-    return Completion(at, result["worker"])
+        raise Unavailable(f"a sleeping program failed: {result}")
+    return Completion(time.monotonic(), result["worker"])
 
 
 def format_page(report: Report) -> str:

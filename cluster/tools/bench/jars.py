@@ -6,7 +6,6 @@ A JVM indexes the whole jar when it first loads a class from it. JVMs warm up fo
 from __future__ import annotations
 
 import random
-import subprocess
 import time
 import zipfile
 from pathlib import Path
@@ -15,7 +14,8 @@ from cluster.client import Client
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import find
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.temporary import temporary_cluster, temporary_directory
+from cluster.tools.bench.plain import compile_files
+from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
@@ -50,7 +50,10 @@ def measure(count: int, base_port: int, log: Log) -> Report:
     """
     before = load()
     latencies = []
-    with temporary_directory() as directory, temporary_cluster(base_port) as cluster:
+    with (
+        compile_files(find(""), {"library/Text.java": _LIBRARY}) as directory,
+        temporary_cluster(base_port) as cluster,
+    ):
         client = Client(cluster.gateway_url)
         jar = _build_jar(directory)
         _time_programs(client, jar, 5, 0.0)
@@ -63,8 +66,6 @@ def measure(count: int, base_port: int, log: Log) -> Report:
 
 
 def _build_jar(directory: Path) -> Path:
-    (directory / "Text.java").write_text(_LIBRARY)
-    subprocess.run([find("").javac, "-d", directory, directory / "Text.java"], check=True)
     with zipfile.ZipFile(directory / "library.jar", "w", zipfile.ZIP_DEFLATED) as jar:
         jar.writestr("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\r\n\r\n")
         jar.write(directory / "library/Text.class", "library/Text.class")

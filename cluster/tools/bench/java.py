@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import platform
-import secrets
 import time
 from collections.abc import Generator
 from contextlib import closing
@@ -12,13 +11,14 @@ import msgspec
 import urllib3
 
 from cluster.host_resources import count_cpus
+from cluster.java.jdk.find import find
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.backends import Alone, Backend, Commands, Gateway
+from cluster.tools.bench.backends import Backend, use_commands, use_engine, use_gateway
 from cluster.tools.bench.driver import start_engine
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
-from cluster.tools.load_driver import Log, drive
+from cluster.tools.load_driver import Log
 from cluster.tools.reports import Measured, Percentiles, machine
 
 CLIENTS = 8
@@ -93,17 +93,15 @@ def measure(jobs: int, base_port: int, log: Log) -> JavaReport:
     memory: dict[str, float] = {}
     with closing(_start_backends(base_port)) as backends:
         for way in backends:
-            is_cold = isinstance(way, Commands)
-            count = max(jobs // COLD_DIVISOR, CLIENTS) if is_cold else jobs
-            if not is_cold:
-                for number in range(2 * CLIENTS):  # so that each worker has had a program
-                    way.perform(WORKLOADS[0], f"settle{number}")
+            count = max(jobs // COLD_DIVISOR, CLIENTS) if way.is_cold else jobs
+            if not way.is_cold:
+                way.measure(WORKLOADS[0], 2 * CLIENTS)  # so that each worker has had a program
                 time.sleep(SETTLE_S)
                 for workload in FIRST:
                     first.append(_cell(way, workload, 1, 0.0, count))
                     log(f"{format_line(first[-1])}, the first since the start")
             for workload in WORKLOADS:
-                for clients, pause_s in PACES[:2] if is_cold else PACES:
+                for clients, pause_s in PACES[:2] if way.is_cold else PACES:
                     cells.append(_cell(way, workload, clients, pause_s, count))
                     log(format_line(cells[-1]))
             time.sleep(SETTLE_S)
@@ -114,20 +112,16 @@ def measure(jobs: int, base_port: int, log: Log) -> JavaReport:
 
 def _start_backends(base_port: int) -> Generator[Backend]:
     """Yield each backend after the one before it has stopped."""
-    yield Commands(single_file=False)
-    yield Commands(single_file=True)
-    with start_engine(slots=count_cpus()) as runner:
-        yield Alone(runner)
+    yield use_commands(find(""))
+    yield use_commands(find(""), single_file=True)
+    with start_engine(slots=count_cpus()) as engine:
+        yield use_engine(engine)
     with temporary_cluster(base_port) as cluster, urllib3.PoolManager(maxsize=CLIENTS) as pool:
-        yield Gateway(cluster, pool)
+        yield use_gateway(cluster, pool)
 
 
 def _cell(way: Backend, workload: Workload, clients: int, pause_s: float, count: int) -> Cell:
-    def is_wrong(tag: str) -> bool:
-        return workload.expected(tag) not in way.perform(workload, tag)
-
-    tags = [secrets.token_hex(6) for _ in range(count)]
-    done = drive(is_wrong, tags, clients, pause_s=pause_s, cpu_s=way.cpu_s)
+    done = way.measure(workload, count, clients, pause_s)
     per_s, cpu_ms = round(done.per_s, 1), round(done.cpu_s / count * 1000, 1)
     return Cell(way.name, workload.name, clients, done.times, per_s, cpu_ms, sum(done.results), pause_s)
 

@@ -3,25 +3,23 @@
 from __future__ import annotations
 
 import contextlib
-import secrets
 import time
 from collections.abc import Sequence
-from pathlib import Path
 
 import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.host import libraries
 from cluster.java.jdk.discover import list_standard_homes, newest_by_release
-from cluster.java.jdk.find import Jdk, find
-from cluster.tools.bench import SETTLE_S, plain
-from cluster.tools.bench.driver import RunnerProcess, start_engine
+from cluster.java.jdk.find import find
+from cluster.tools.bench import SETTLE_S
+from cluster.tools.bench.backends import Backend, use_commands, use_engine
+from cluster.tools.bench.driver import start_engine
 from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_directory
-from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, load
-from cluster.tools.load_driver import Log, drive
+from cluster.tools.bench.usage import load
+from cluster.tools.load_driver import Log
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
-from cluster.wire.jobs import Options, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
 
 LIBRARY = "junit5"
@@ -36,6 +34,7 @@ public class NAME {
     public static void main(String[] a) { System.out.println(new NAME().run()); }
 }
 """
+_WITH_LIBRARY = Workload("hello with JUnit 5", _ASSERTING, "hello TAG")
 
 
 @attrs.define
@@ -75,55 +74,33 @@ def measure(homes: Sequence[str], count: int, log: Log) -> Report:
         ClusterError: a JDK is not usable, or the engine does not start.
     """
     before = load()
-    programs = [(workload, False) for workload in WORKLOADS[:2]]
+    rows: list[tuple[Row, Workload, Backend, Backend]] = []
     with contextlib.ExitStack() as stack:
-        directory = stack.enter_context(temporary_directory())
-        found = libraries.prepare({}, directory)
+        found = libraries.prepare({}, stack.enter_context(temporary_directory()))
         stack.callback(found.release)
         jars = sorted((found.path / LIBRARY).glob("*.jar")) if found.path else []
-        if jars:
-            programs.append((Workload("hello with JUnit 5", _ASSERTING, "hello TAG"), True))
-        engines = [(find(home), stack.enter_context(start_engine(java={"home": home}))) for home in homes]
-        rows = {
-            (jdk.version, each.name): Row(jdk.version, each.name)
-            for jdk, _ in engines
-            for each, _ in programs
-        }
-        for jdk, runner in engines:
-            _engine(runner, programs[0][0], Row(jdk.version, ""), 1, ())
+        for home in homes:
+            jdk = find(home)
+            engine = stack.enter_context(start_engine(java={"home": home}))
+            backends = use_engine(engine), use_commands(jdk)
+            backends[0].measure(WORKLOADS[0], 1)
+            rows += [(Row(jdk.version, each.name), each, *backends) for each in WORKLOADS[:2]]
+            if jars:
+                backends = use_engine(engine, [LIBRARY]), use_commands(jdk, ":".join((".", *map(str, jars))))
+                rows.append((Row(jdk.version, _WITH_LIBRARY.name), _WITH_LIBRARY, *backends))
         time.sleep(SETTLE_S)
         for turn in range(ROUNDS):
-            for jdk, runner in engines:
-                for workload, asserting in programs:
-                    row = rows[jdk.version, workload.name]
-                    _engine(runner, workload, row, max(1, count // ROUNDS), (LIBRARY,) if asserting else ())
-                    cold = max(1, count // ROUNDS // COLD_DIVISOR)
-                    _commands(jdk, workload, row, cold, jars if asserting else [])
+            for row, workload, warm, cold in rows:
+                ours = warm.measure(workload, max(1, count // ROUNDS))
+                theirs = cold.measure(workload, max(1, count // ROUNDS // COLD_DIVISOR))
+                if any(ours.results + theirs.results):
+                    raise Unavailable(f"{row.program} has a wrong output on JDK {row.java}")
+                row.engine_s += ours.durations
+                row.engine_cpu_s += ours.cpu_s
+                row.commands_s += theirs.durations
+                row.commands_cpu_s += theirs.cpu_s
             log(f"round {turn + 1} of {ROUNDS}")
-    return Report(machine(), (before, load()), tuple(rows.values()))
-
-
-def _engine(runner: RunnerProcess, workload: Workload, row: Row, count: int, wanted: tuple[str, ...]) -> None:
-    def run(tag: str) -> None:
-        program = Program((Source("", workload.source(tag)),), options=Options(libraries=wanted))
-        if (outcome := runner.outcome(program)).verdict is not Verdict.OK:
-            raise Unavailable(f"{workload.name} on {row.java}: {outcome.message}")
-
-    done = drive(run, [secrets.token_hex(6) for _ in range(count)], cpu_s=lambda: cpu_seconds([runner.pid]))
-    row.engine_s += done.durations
-    row.engine_cpu_s += done.cpu_s
-
-
-def _commands(jdk: Jdk, workload: Workload, row: Row, count: int, jars: Sequence[Path]) -> None:
-    path = ":".join((".", *map(str, jars)))
-
-    def run(tag: str) -> None:
-        with plain.compile_files(jdk, {f"P{tag}.java": workload.source(tag)}, "-cp", path) as directory:
-            plain.run_command(directory, jdk.java, "-cp", path, f"P{tag}")
-
-    done = drive(run, [secrets.token_hex(6) for _ in range(count)], cpu_s=children_cpu_seconds)
-    row.commands_s += done.durations
-    row.commands_cpu_s += done.cpu_s
+    return Report(machine(), (before, load()), tuple(row for row, *_rest in rows))
 
 
 def format_page(report: Report) -> str:

@@ -9,10 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 import msgspec
 
 from cluster.errors import Unavailable
-from cluster.tools import http_client
 from cluster.tools.bench import submissions
-from cluster.tools.bench.plain import CPU_LIMIT_S, TIMEOUT_S
+from cluster.tools.bench.plain import CPU_LIMIT_S
 from cluster.tools.bench.submissions import Submission
+from cluster.tools.http_client import TIMEOUT_S, run_program
 from cluster.tools.load_driver import drive
 from cluster.tools.reports import find_percentile
 from cluster.wire.jobs import Verdict
@@ -72,16 +72,8 @@ def measure(judge: Judge, count: float, clients: int, at_once: int) -> Measureme
 
 
 def judge_on_cluster(gateway: str, submission: Submission) -> Verdict:
-    """Return a cluster's verdict under the plain commands' limit.
-
-    Raises:
-        Unavailable: the response has none.
-    """
-    request = {**submission.request, "limits": {"cpu_s": CPU_LIMIT_S}}
-    response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
-    if not (result := response.read_result()):
-        raise Unavailable(f"a submission failed on the cluster: {response.text[:200]}")
-    return Verdict(result["verdict"])
+    """Return a cluster's verdict under the plain commands' limit. Raises `Unavailable` without one."""
+    return Verdict(run_program(gateway, {**submission.request, "limits": {"cpu_s": CPU_LIMIT_S}})["verdict"])
 
 
 def describe_method(comparison: Comparison) -> str:

@@ -15,9 +15,9 @@ from cluster.java.jdk.find import Jdk
 from cluster.tools.bench import assignment
 from cluster.tools.bench.submissions import Submission
 from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.http_client import TIMEOUT_S
 from cluster.wire.jobs import Verdict
 
-TIMEOUT_S = 300.0
 CPU_LIMIT_S = 5
 EXIT_COMPILE_ERROR = 1
 JARS = Path("/usr/share/java")
@@ -72,35 +72,38 @@ CHECKSTYLE = Tool(
 )
 
 
-def run_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> None:
-    """Run `javac`, and then `java` for each test."""
-    with compile_files(jdk, submission.files) as directory:
-        check_outputs(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
+@attrs.frozen
+class Launcher:
+    """`javac`, and then `java` with these flags for each test. Without `flags`, it is `java Main.java`."""
 
+    flags: tuple[str, ...] | None
 
-def run_source(jdk: Jdk, submission: Submission) -> None:
-    """Run `java Main.java` for each test."""
-    with create_directory(submission.files) as directory:
-        check_outputs(directory, submission, jdk.java, "Main.java")
+    def run(self, jdk: Jdk, submission: Submission) -> None:
+        """Run all tests. Raises `Unavailable` if one fails."""
+        with create_directory(submission.files) as directory:
+            if self.flags is not None:
+                run_command(directory, jdk.javac, *submission.files)
+            check_outputs(directory, submission, jdk.java, *self._arguments)
 
-
-def judge_classes(jdk: Jdk, flags: Sequence[str], submission: Submission) -> Verdict:
-    """Return the verdict of `javac` and `java` on a submission with one test."""
-    with create_directory(submission.files) as directory:
-        compilation = execute(directory, (jdk.javac, *submission.files))
-        if compilation.returncode == EXIT_COMPILE_ERROR:
+    def judge(self, jdk: Jdk, submission: Submission) -> Verdict:
+        """Return the verdict on a submission with one test, which prints at its start."""
+        [(stdin, expected)] = submission.tests
+        with create_directory(submission.files) as directory:
+            done = None if self.flags is None else execute(directory, (jdk.javac, *submission.files))
+            if done is None or not done.returncode:
+                limit = ("prlimit", f"--cpu={CPU_LIMIT_S}", "--")
+                done = execute(directory, (*limit, jdk.java, *self._arguments), stdin)
+        if done.returncode == EXIT_COMPILE_ERROR and not done.stdout:  # an exception has the same status
             return Verdict.COMPILE_ERROR
-        done = _run_limited(directory, submission, jdk.java, *flags, "-cp", ".", "Main")
-    return _judge_run(done, submission)
+        if done.returncode == -signal.SIGKILL:  # the kernel's signal at the hard limit
+            return Verdict.TIME_LIMIT
+        if done.returncode or done.stdout != expected:
+            raise Unavailable(f"a submission failed with plain java: {(done.stderr or done.stdout)[:200]}")
+        return Verdict.OK
 
-
-def judge_source(jdk: Jdk, submission: Submission) -> Verdict:
-    """Return the verdict of `java Main.java` on a submission with one test, which prints at its start."""
-    with create_directory(submission.files) as directory:
-        done = _run_limited(directory, submission, jdk.java, "Main.java")
-    if done.returncode == EXIT_COMPILE_ERROR and not done.stdout:  # an exception has the same status
-        return Verdict.COMPILE_ERROR
-    return _judge_run(done, submission)
+    @property
+    def _arguments(self) -> tuple[str, ...]:
+        return ("Main.java",) if self.flags is None else (*self.flags, "-cp", ".", "Main")
 
 
 def run_junit(jdk: Jdk, junit: Tool, submission: Submission) -> None:
@@ -158,22 +161,6 @@ def execute(directory: Path, argv: Sequence[str | Path], stdin: str = "") -> sub
     return subprocess.run(
         argv, cwd=directory, input=stdin, capture_output=True, text=True, timeout=TIMEOUT_S, check=False
     )
-
-
-def _run_limited(
-    directory: Path, submission: Submission, *argv: str | Path
-) -> subprocess.CompletedProcess[str]:
-    [(stdin, _expected)] = submission.tests
-    return execute(directory, ("prlimit", f"--cpu={CPU_LIMIT_S}", "--", *argv), stdin)
-
-
-def _judge_run(done: subprocess.CompletedProcess[str], submission: Submission) -> Verdict:
-    [(_stdin, expected)] = submission.tests
-    if done.returncode == -signal.SIGKILL:  # the kernel's signal at the hard limit
-        return Verdict.TIME_LIMIT
-    if done.returncode or done.stdout != expected:
-        raise Unavailable(f"a submission failed with plain java: {(done.stderr or done.stdout)[:200]}")
-    return Verdict.OK
 
 
 def _run_tool(directory: Path, jdk: Jdk, tool: Tool, *operands: str) -> None:

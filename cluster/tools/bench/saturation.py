@@ -15,7 +15,7 @@ from cluster.api.schemas import Problem
 from cluster.tools import http_client
 from cluster.tools.bench import submissions
 from cluster.tools.bench.ejection_watch import POLL_S, EjectionWatch
-from cluster.tools.bench.plain import JUNIT_5, TIMEOUT_S
+from cluster.tools.bench.plain import JUNIT_5
 from cluster.tools.bench.starvation import PEERS
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
@@ -27,6 +27,13 @@ CLIENTS_PER_SLOT = 2
 BUSY_STEPS = 200_000_000
 RETRY_S = 0.5
 """A client's pause after a refusal, which would otherwise be repeated at once."""
+
+_KINDS: list[Callable[[], submissions.Submission]] = [
+    submissions.make_hello,
+    submissions.make_sorting,
+    partial(submissions.make_busy, BUSY_STEPS),
+    partial(submissions.make_bank, 5),
+]
 
 
 class Report(Measured, frozen=True):
@@ -63,7 +70,8 @@ def measure(minutes: float, base_port: int, log: Log) -> Report:
         clients = CLIENTS_PER_SLOT * slots
         log(f"{clients} clients for {minutes:g} minutes")
         watch = EjectionWatch(gateway)
-        with watch.observe(), Clients(clients, partial(_send, gateway, _list_kinds())).running() as results:
+        kinds = _KINDS[:-1] if JUNIT_5.describe_missing() else _KINDS
+        with watch.observe(), Clients(clients, partial(_send, gateway, kinds)).running() as results:
             time.sleep(60 * minutes)
     return Report(
         machine=machine(),
@@ -79,19 +87,8 @@ def measure(minutes: float, base_port: int, log: Log) -> Report:
     )
 
 
-def _list_kinds() -> list[Callable[[], submissions.Submission]]:
-    kinds: list[Callable[[], submissions.Submission]] = [
-        submissions.make_hello,
-        submissions.make_sorting,
-        partial(submissions.make_busy, BUSY_STEPS),
-    ]
-    if not JUNIT_5.describe_missing():
-        kinds.append(partial(submissions.make_bank, 5))
-    return kinds
-
-
 def _send(gateway: str, kinds: list[Callable[[], submissions.Submission]], _client: int, turn: int) -> str:
-    response = http_client.post_json(f"{gateway}/v1/run", kinds[turn % len(kinds)]().request, TIMEOUT_S)
+    response = http_client.post_json(f"{gateway}/v1/run", kinds[turn % len(kinds)]().request)
     if result := response.read_result():
         return str(result["verdict"])
     time.sleep(RETRY_S)

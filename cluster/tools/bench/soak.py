@@ -16,10 +16,11 @@ import psutil
 
 from cluster.limits import MIB, Limits
 from cluster.local.processes import wait_until
-from cluster.tools.bench.driver import RunnerProcess, start_engine
+from cluster.tools.bench.backends import use_engine
+from cluster.tools.bench.driver import Engine, start_engine
 from cluster.tools.bench.programs import WORKLOADS
 from cluster.tools.bench.usage import memory_mib, tree
-from cluster.tools.load_driver import Log
+from cluster.tools.load_driver import Log, drive
 from cluster.wire.jobs import Program, Source, Verdict
 
 IN_FLIGHT = 4
@@ -46,16 +47,16 @@ _THREAD_LIMITS = Limits(wall_s=20.0, cpu_s=10.0)
 
 
 @attrs.frozen
-class Hostile:
-    """A harmful program, and the verdicts that are correct for it."""
+class Job:
+    """A program, and the verdicts that are correct for it."""
 
     text: str
-    expected: frozenset[Verdict]
+    expected: tuple[Verdict, ...]
     limits: Limits = _TIGHT_LIMITS
 
 
-def _hostile(body: str, *expected: Verdict, limits: Limits = _TIGHT_LIMITS) -> Hostile:
-    return Hostile(_BODY.replace("BODY", body), frozenset(expected), limits)
+def _hostile(body: str, *expected: Verdict, limits: Limits = _TIGHT_LIMITS) -> Job:
+    return Job(_BODY.replace("BODY", body), expected, limits)
 
 
 HOSTILE = (
@@ -90,10 +91,7 @@ HOSTILE = (
         "((sun.misc.Unsafe) f.get(null)).putInt(0L, 1);",
         Verdict.SIGNALLED,
     ),
-    Hostile(
-        "class NAME { int x = " + "(" * 20_000 + "1" + ")" * 20_000 + "; }",
-        frozenset({Verdict.COMPILE_ERROR}),
-    ),
+    Job("class NAME { int x = " + "(" * 20_000 + "1" + ")" * 20_000 + "; }", (Verdict.COMPILE_ERROR,)),
 )
 
 
@@ -147,86 +145,58 @@ def soak(jobs: int, every: int, seed: int, log: Log) -> SoakReport:
     Raises:
         ClusterError: the node did not start, or stopped answering.
     """
+    order = random.Random(seed)  # noqa: S311  (an order, not a secret)
     wrong = list[str]()
-    with start_engine(slots=2) as node:
-        run = _Soak(node, seed)
-        samples = [run.sample_when_idle()]
-        log(format_line(samples[-1]))
-        for _ in range(jobs // every):
-            wrong += run.perform(every)
-            samples.append(run.sample_when_idle())
+    times = list[float]()
+
+    def run(job: Job) -> None:
+        reply = engine.call("run", program=Program((Source("", job.text),), limits=job.limits))
+        verdict = reply.outcome.verdict if reply.outcome else "nothing"
+        if verdict not in job.expected:
+            wrong.append(f"{verdict} instead of {', '.join(job.expected)}: {job.text[:200]}")
+        elif verdict is Verdict.OK:
+            times.append(reply.took_s)
+
+    with start_engine(slots=2) as engine:
+        began = time.monotonic()
+        use_engine(engine).perform(WORKLOADS[0], "first")  # then the compiler gets a spare
+        samples = []
+        for done in range(0, jobs + 1, every):
+            times.clear()
+            drive(run, (_choose_job(order, f"s{at}") for at in range(max(0, done - every), done)), IN_FLIGHT)
+            samples.append(_sample_when_idle(engine, done, began, times))
             log(format_line(samples[-1]) + (f"  {len(wrong)} WRONG" if wrong else ""))
     return SoakReport(tuple(samples), tuple(wrong[:100]), tuple(_find_growth(samples)))
 
 
-class _Soak:
-    """One node under the soak test."""
+def _choose_job(order: random.Random, tag: str) -> Job:
+    if order.random() < 0.1:
+        hostile = order.choice(HOSTILE)
+        return attrs.evolve(hostile, text=hostile.text.replace("NAME", tag))
+    workload = order.choices(WORKLOADS[:4], (60, 25, 5, 10))[0]
+    return Job(workload.source(tag), (Verdict.OK if workload.compiles else Verdict.COMPILE_ERROR,), Limits())
 
-    def __init__(self, node: RunnerProcess, seed: int) -> None:
-        self._random = random.Random(seed)  # noqa: S311  (an order, not a secret)
-        self._began = time.monotonic()
-        self._done = 0
-        self._times: list[float] = []
-        self._node = node
-        self._node.submit(Program((Source("", WORKLOADS[0].source("first")),)))
-        self._node.read()  # after its first program, the compiler gets a spare
 
-    def perform(self, count: int) -> list[str]:
-        """Run this many jobs; returns the verdicts that were wrong, as text."""
-        wrong: list[str] = []
-        waiting: dict[str, tuple[str, frozenset[Verdict], bool]] = {}
-        for number in range(count + IN_FLIGHT):
-            if number < count:
-                program, expected, harmless = self._next(self._done + number)
-                waiting[self._node.submit(program)] = (program.sources[0].text[:200], expected, harmless)
-            if number >= IN_FLIGHT - 1 and waiting:
-                response = self._node.read()
-                text, expected, harmless = waiting.pop(response.id)
-                outcome = response.outcome
-                if outcome is None or outcome.verdict not in expected:
-                    seen = outcome.verdict if outcome else "nothing"
-                    wrong.append(f"{seen} instead of {', '.join(expected)}: {text}")
-                elif harmless:
-                    self._times.append(response.took_s)
-        self._done += count
-        return wrong
-
-    def _next(self, number: int) -> tuple[Program, frozenset[Verdict], bool]:
-        tag = f"s{number}"
-        if self._random.random() < 0.1:
-            hostile = self._random.choice(HOSTILE)
-            return (
-                Program((Source("", hostile.text.replace("NAME", tag)),), limits=hostile.limits),
-                hostile.expected,
-                False,
-            )
-        workload = self._random.choices(WORKLOADS[:4], (60, 25, 5, 10))[0]
-        expected = Verdict.OK if workload.compiles else Verdict.COMPILE_ERROR
-        return Program((Source("", workload.source(tag)),)), frozenset({expected}), workload.compiles
-
-    def _is_idle(self) -> bool:
-        seen = self._node.snapshot().snapshot or {}
+def _sample_when_idle(engine: Engine, jobs: int, began: float, times: list[float]) -> Sample:
+    def is_idle() -> bool:
+        seen = engine.call("snapshot").snapshot or {}
         return bool(seen["running"] == 0 and seen["rehearsed"] == 2 and seen["compiler_spare"])
 
-    def sample_when_idle(self) -> Sample:
-        """Wait until the node is idle, and measure it."""
-        wait_until(self._is_idle, SETTLED_S, 0.1)
-        node = psutil.Process(self._node.pid)
-        below = tree([self._node.pid])
-        times = self._times
-        self._times = []
-        return Sample(
-            jobs=self._done,
-            seconds=round(time.monotonic() - self._began, 1),
-            threads=sum(process.threads for process in below),
-            descriptors=node.num_fds(),
-            processes=len(below),
-            mounts=len(psutil.disk_partitions(all=True)),
-            node_mib=round(node.memory_info().rss / MIB, 1),
-            total_mib=round(memory_mib([self._node.pid]), 1),
-            files=sum(1 for _ in self._node.state.rglob("*")),
-            p50_ms=round(statistics.median(times) * 1000, 1) if times else 0.0,
-        )
+    wait_until(is_idle, SETTLED_S, 0.1)
+    node = psutil.Process(engine.process.pid)
+    below = tree([node.pid])
+    return Sample(
+        jobs=jobs,
+        seconds=round(time.monotonic() - began, 1),
+        threads=sum(process.threads for process in below),
+        descriptors=node.num_fds(),
+        processes=len(below),
+        mounts=len(psutil.disk_partitions(all=True)),
+        node_mib=round(node.memory_info().rss / MIB, 1),
+        total_mib=round(memory_mib([node.pid]), 1),
+        files=sum(1 for _ in engine.process.state.rglob("*")),
+        p50_ms=round(statistics.median(times) * 1000, 1) if times else 0.0,
+    )
 
 
 def _find_growth(samples: list[Sample]) -> Iterator[str]:

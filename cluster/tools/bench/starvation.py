@@ -29,7 +29,6 @@ WARM_UP_PROGRAMS = 30
 CPU_S = 0.2
 WALL_LIMIT_S = 1.5
 """Enough for the healthy workers even if they share one core, and too little on the busy core."""
-TIMEOUT_S = 120.0
 CALIBRATION_STEPS = 100_000_000
 
 
@@ -122,7 +121,7 @@ def _send_all(gateway: str, steps: int, count: int) -> list[Sample]:
 def _send(gateway: str, steps: int, limits: dict[str, float]) -> Sample:
     request = {**submissions.make_busy(steps).request, "limits": limits}
     begin = time.monotonic()
-    response = http_client.post_json(f"{gateway}/v1/run", request, TIMEOUT_S)
+    response = http_client.post_json(f"{gateway}/v1/run", request)
     seconds = time.monotonic() - begin
     if not (result := response.read_result()):
         return Sample(begin, seconds, f"HTTP {response.status}")

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import signal
 import time
+from contextlib import closing
 from functools import partial
+from itertools import islice
 
 import msgspec
 
@@ -16,13 +18,17 @@ from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.local.cluster import GATEWAY, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench import SETTLE_S, cache_hits
+from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import cpu_seconds
+from cluster.tools.http_client import repeat_post
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Percentiles, machine
 
 CACHED_REQUESTS = 200
+HITS = 10_000
+WARM_UP_HITS = 500
+"""Responses before the measured ones: a process that has just started is slower."""
 CONNECTIONS = (1, 4)
 """Numbers of open connections over which the same request is sent concurrently."""
 
@@ -32,6 +38,26 @@ RECOVERY_S = 30.0
 RETRY_S = 0.01
 
 PROGRAM = 'public class Hello {{ public String run() {{ return "hello {tag}"; }} }}'
+
+
+class Hits(msgspec.Struct, frozen=True):
+    """Measurements of one request that is sent again and again.
+
+    Attributes:
+        path: the path that the request was posted to.
+        per_s: responses per second, over all connections.
+        connections: how many requests were in flight at any time.
+        waited: from sending a request to its response's last byte.
+        cpu_ms: CPU time of the gateway for one response.
+        wrong: responses that were not cached, or not correct.
+    """
+
+    path: str
+    connections: int
+    per_s: float
+    waited: Percentiles
+    cpu_ms: float
+    wrong: int
 
 
 class Report(msgspec.Struct, frozen=True):
@@ -57,7 +83,7 @@ class Report(msgspec.Struct, frozen=True):
     hello: Percentiles
     cached: Percentiles
     cached_per_s: float
-    hits: tuple[cache_hits.Hits, ...]
+    hits: tuple[Hits, ...]
     leader_killed: Percentiles | None
     lost: int
 
@@ -89,10 +115,15 @@ def _measure(cluster: LocalCluster, begin: float, kills: int, programs: int, log
     time.sleep(SETTLE_S)
     log(f"{programs} distinct programs")
     hello = drive(run, [f"n{number}" for number in range(programs)])
-    log(f"the same program {CACHED_REQUESTS} times, on new connections, {cache_hits.REQUESTS} on open ones")
+    log(f"the same program {CACHED_REQUESTS} times, on new connections, {HITS} on open ones")
     cached = drive(run, ["n0"] * CACHED_REQUESTS)
 
-    cache_results = _hits(cluster)
+    source = PROGRAM.format(tag="n0")
+    requests = (
+        ("/compileandrun", "text/x-java-source", source.encode()),
+        ("/v1/run", "application/json", msgspec.json.encode({"source": source})),
+    )
+    cache_results = tuple(_repeat(cluster, *request, count) for request in requests for count in CONNECTIONS)
     lost = [*correct, *hello.results, *cached.results].count(False) + sum(one.wrong for one in cache_results)
 
     killed = []
@@ -112,19 +143,32 @@ def _measure(cluster: LocalCluster, begin: float, kills: int, programs: int, log
     )
 
 
-def _hits(cluster: LocalCluster) -> tuple[cache_hits.Hits, ...]:
-    """Send the first program again and again, to both interfaces, over one connection and over a few."""
-    cpu_s = partial(cpu_seconds, [cluster.pids()[GATEWAY]])
-    source = PROGRAM.format(tag="n0")
-    requests = (
-        ("/compileandrun", "text/x-java-source", source.encode()),
-        ("/v1/run", "application/json", msgspec.json.encode({"source": source})),
+def _repeat(cluster: LocalCluster, path: str, content_type: str, body: bytes, connections: int) -> Hits:
+    """Post a request whose response is in the cache, again and again."""
+    post = partial(repeat_post, cluster.gateway_url + path, {"Content-Type": content_type}, body, connections)
+
+    def send(times: int) -> list[tuple[bytes, float]]:
+        with closing(post()) as responses:
+            return list(islice(responses, times))
+
+    send(WARM_UP_HITS)
+    done = drive(send, [HITS], cpu_s=partial(cpu_seconds, [cluster.pids()[GATEWAY]]))
+    [responses] = done.results
+    return Hits(
+        path,
+        connections,
+        per_s=round(HITS / done.seconds, 1),
+        waited=Percentiles.of([seconds for _, seconds in responses]),
+        cpu_ms=round(done.cpu_s / HITS * 1000, 3),
+        wrong=sum(not is_correct(response, b"hello n0") for response, _ in responses),
     )
-    return tuple(
-        cache_hits.measure(cluster.gateway_url + path, content_type, body, connections, b"hello n0", cpu_s)
-        for path, content_type, body in requests
-        for connections in CONNECTIONS
-    )
+
+
+def is_correct(response: bytes, expected: bytes) -> bool:
+    """Return whether the response contains `expected`, and came from the cache."""
+    head, _end, body = response.partition(b"\r\n\r\n")
+    is_cached = b"Cached-Response: true" in head.split(b"\r\n")
+    return head.startswith(b"HTTP/1.1 200 ") and is_cached and expected in body
 
 
 def _run_and_check(gateway: str, tag: str) -> bool:

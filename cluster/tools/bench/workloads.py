@@ -15,14 +15,14 @@ import msgspec
 from cluster.errors import Unavailable
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import Jdk, find
-from cluster.tools import http_client
 from cluster.tools.bench import SETTLE_S, assignment, mistakes, plain, submissions, user_commands
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
 from cluster.tools.bench.exercise import Exercise
-from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, TIMEOUT_S, Tool
+from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, Launcher, Tool
 from cluster.tools.bench.submissions import IO_TESTS, UNIT_TESTS, Submission
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import children_cpu_seconds, load
+from cluster.tools.http_client import TIMEOUT_S, run_program
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, describe_machine, join_page, machine, table
 
@@ -41,8 +41,11 @@ PATIENCE = {
 }
 """Settings with which the submissions also succeed on a slow or busy host."""
 
-_JAVA_FLAGS = {"`javac`, `java`": (), "`javac`, `java -XX:+UseSerialGC`": ("-XX:+UseSerialGC",)}
-_SOURCE_LAUNCHER = "`java Main.java`"
+_COMPILING = {
+    "`javac`, `java`": Launcher(()),
+    "`javac`, `java -XX:+UseSerialGC`": Launcher(("-XX:+UseSerialGC",)),
+}
+_LAUNCHERS = {**_COMPILING, "`java Main.java`": Launcher(None)}
 _CONSOLE_LAUNCHER = "`javac`, JUnit's console launcher"
 _JUNIT_5_KEY = f"{UNIT_TESTS} JUnit tests"
 _TITLES = {_JUNIT_5_KEY: f"{UNIT_TESTS} JUnit 5 tests"}
@@ -66,7 +69,7 @@ class Workload:
     name: str
     share: float
     make: Callable[[], Any]
-    send: Callable[[Any], None]
+    send: Callable[[Any], object]
     commands: Mapping[str, Callable[[Any], None]]
     tools: Sequence[Tool] = ()
     prepare: Callable[[int], None] = lambda _count: None
@@ -139,9 +142,9 @@ def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
     """Return the workloads whose throughput is measured."""
     send = partial(send_submission, gateway)
     exercise = Exercise(gateway)
-    compiled = {name: partial(plain.run_classes, jdk, flags) for name, flags in _JAVA_FLAGS.items()}
+    compiled = {name: partial(launcher.run, jdk) for name, launcher in _COMPILING.items()}
     # With several tests, `java Main.java` would compile for each.
-    single = {**compiled, _SOURCE_LAUNCHER: partial(plain.run_source, jdk)}
+    single = {name: partial(launcher.run, jdk) for name, launcher in _LAUNCHERS.items()}
     junit_5 = {_CONSOLE_LAUNCHER: partial(plain.run_junit, jdk, JUNIT_5)}
     junit_4 = {"`javac`, `JUnitCore`": partial(plain.run_junit, jdk, JUNIT_4)}
     return [
@@ -210,17 +213,18 @@ def _compare(workload: Workload, count: int) -> Throughput:
 
 def _compare_with_mistakes(gateway: str, jdk: Jdk, commands: str, programs: int) -> mistakes.Comparison:
     """Measure one long round of each side: short ones would mostly wait for their last loop."""
-    judges = {name: partial(plain.judge_classes, jdk, flags) for name, flags in _JAVA_FLAGS.items()}
-    judges[_SOURCE_LAUNCHER] = partial(plain.judge_source, jdk)
+    judge = partial(_LAUNCHERS[commands].judge, jdk)
     count = programs * CORES
     clients = mistakes.CLIENTS_PER_CORE * CORES
-    theirs = mistakes.measure(judges[commands], count * mistakes.PLAIN_SHARE, clients, CORES)
+    theirs = mistakes.measure(judge, count * mistakes.PLAIN_SHARE, clients, CORES)
     measure_rate(partial(send_submission, gateway), submissions.make_hello, programs, CLIENTS)  # warm-up
     ours = mistakes.measure(partial(mistakes.judge_on_cluster, gateway), count, clients, clients)
     return mistakes.Comparison(ours, theirs, commands)
 
 
-def measure_rate(perform: Callable[[Any], None], make: Callable[[], Any], count: int, at_once: int) -> float:
+def measure_rate(
+    perform: Callable[[Any], object], make: Callable[[], Any], count: int, at_once: int
+) -> float:
     """Return the submissions per second, when `count` new ones are performed by `at_once` threads."""
     return drive(perform, [make() for _ in range(count)], at_once).per_s
 
@@ -235,28 +239,21 @@ def _measure_cpu_time(gateway: str, jdk: Jdk, program: ComputeProgram) -> CpuTim
             expected = plain.run_command(directory, jdk.java, *JUDGE_FLAGS, "-cp", ".", "Main", stdin=stdin)
             theirs.append(children_cpu_seconds() - before)
             uncached = Submission(f"{program.source}// {number}", [(stdin, expected)])
-            ours.append(_post(gateway, uncached)["runs"][0]["cpu_s"])
+            ours.append(send_submission(gateway, uncached)["runs"][0]["cpu_s"])
     return CpuTime(program.name, program.reads, min(ours), min(theirs))
 
 
-def _post(gateway: str, submission: Submission) -> Any:
-    response = http_client.post_json(f"{gateway}/v1/run", submission.request, TIMEOUT_S)
-    result = response.read_result()
-    if result.get("verdict") != "ok":
-        raise Unavailable(f"a submission failed on the cluster: {result.get('message', response.text[:200])}")
-    return result
-
-
-def send_submission(gateway: str, submission: Submission) -> None:
-    """Grade a submission on a cluster.
+def send_submission(gateway: str, submission: Submission) -> dict[str, Any]:
+    """Grade a submission on a cluster, and return the result.
 
     Raises:
         Unavailable: it did not pass all its tests.
     """
-    result = _post(gateway, submission)
-    ran = len(result["unit_tests" if submission.junit else "runs"])
-    if ran != (len(submission.tests) or UNIT_TESTS):
-        raise Unavailable(f"the cluster ran only {ran} tests of a submission")
+    result = run_program(gateway, submission.request)
+    ran = len(result.get("unit_tests" if submission.junit else "runs", ()))
+    if result["verdict"] != "ok" or ran != (len(submission.tests) or UNIT_TESTS):
+        raise Unavailable(f"a submission got {result['verdict']} after {ran} tests: {result.get('message')}")
+    return result
 
 
 def format_table(report: Report) -> str:

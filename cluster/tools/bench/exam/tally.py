@@ -28,7 +28,7 @@ class Step(enum.StrEnum):
     FAULTY_GRADE = "grade with a mistake"
 
 
-class StepFigures(msgspec.Struct, frozen=True):
+class StepFigures(msgspec.Struct):
     """The outcomes of one step.
 
     Attributes:
@@ -59,9 +59,7 @@ class Tally:
     def reset(self) -> None:
         self.queue_s: list[float] = []
         self._times: defaultdict[Step, list[float]] = defaultdict(list)
-        self._failures: Counter[Step] = Counter()
-        self._omissions: Counter[Step] = Counter()
-        self._refusals: Counter[Step] = Counter()
+        self._steps = {step: StepFigures() for step in Step}
         self._reasons: Counter[str] = Counter()
         self._examples: dict[str, str] = {}
 
@@ -70,15 +68,15 @@ class Tally:
 
     def add_failure(self, step: Step, reason: str = "") -> None:
         """Count a failure; it needs no reason if that was a refusal."""
-        self._failures[step] += 1
+        self._steps[step].failed += 1
         if reason:
             self._add_reason(reason)
 
     def add_omission(self, step: Step) -> None:
-        self._omissions[step] += 1
+        self._steps[step].omitted += 1
 
     def add_refusal(self, step: Step, reason: str) -> None:
-        self._refusals[step] += 1
+        self._steps[step].refusals += 1
         self._add_reason(reason)
 
     def summarize(self) -> dict[Step, StepFigures]:
@@ -97,11 +95,9 @@ class Tally:
 
     def _summarize(self, step: Step) -> StepFigures:
         times = self._times[step]
-        return StepFigures(
+        return msgspec.structs.replace(
+            self._steps[step],
             done=len(times),
-            failed=self._failures[step],
-            omitted=self._omissions[step],
-            refusals=self._refusals[step],
             median_s=round(find_percentile(times or [0.0], 0.5), 3),
             p95_s=round(find_percentile(times or [0.0], 0.95), 3),
         )

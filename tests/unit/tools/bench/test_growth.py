@@ -6,13 +6,13 @@ from cluster.config import config_of
 from cluster.ids import Role
 from cluster.local.cluster import Layout
 from cluster.tools.bench import HTTP_ABOVE_BASE
-from cluster.tools.bench.extra_workers import describe_worker
 from cluster.tools.bench.growth import (
     SETTINGS,
     WORKERS_MAX,
     Report,
     Step,
     compute_rate,
+    describe_worker,
     format_page,
     list_sizes,
 )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import RemoteProtocolError
-from cluster.tools.bench.cache_hits import is_correct
+from cluster.tools.bench.survival import is_correct
 from cluster.tools.http_client import build_post, is_complete
 
 HEAD = b"HTTP/1.1 200 OK\r\nCached-Response: true\r\nContent-Length: 8"
