@@ -287,13 +287,9 @@ def _split_role(name: str) -> tuple[str, str]:
     return "/".join(filter(None, parts)), role
 
 
-def _named(found: Iterable[tuple[str, str, str]]) -> list[Pair]:
+def _named(found: Sequence[tuple[str, str, str]]) -> list[Pair]:
     """Name each test by its stem, without the folders that all tests share."""
-    found = list(found)
-    folders = [stem.split("/")[:-1] for stem, _input, _output in found]
-    shared = 0
-    while folders and all(len(each) > shared and each[shared] == folders[0][shared] for each in folders):
-        shared += 1
+    shared = len(posixpath.commonprefix([stem.split("/")[:-1] for stem, _input, _output in found]))
     return [
         Pair("/".join(stem.split("/")[shared:]) or str(number + 1), given, right)
         for number, (stem, given, right) in enumerate(found)

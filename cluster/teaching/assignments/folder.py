@@ -22,14 +22,7 @@ from cluster.projects.named_paths import check_named_path
 from cluster.projects.recognition import read_layout
 from cluster.projects.skipped_paths import describe_skipped_paths
 from cluster.source.declarations import has_entry_point, read_declarations
-from cluster.source.java_text import (
-    DESCRIPTORS,
-    ENDING,
-    expected_path,
-    find_imports,
-    find_literals,
-    fingerprint,
-)
+from cluster.source.java_text import DESCRIPTORS, ENDING, expected_path, find_imports, fingerprint
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.teaching.assignments.cases import (
     CaseReader,
@@ -72,6 +65,7 @@ from cluster.teaching.scoring.parts.faulty.folder import (
     read_versions,
 )
 from cluster.teaching.scoring.points.arguments import suggest_own_arguments
+from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.points.source_roles import infer_role
 from cluster.text_files import json_of, text_of
 
@@ -188,8 +182,7 @@ class _Parser:
         if faulty:
             sources = mark_starter_tests(sources, self._settings)
         has_tests = any(source.role is Role.TEST for source in sources)
-        texts = (*(source.text for source in sources), *list_calls(self._settings))
-        literals = {literal for text in texts for literal in find_literals(text)}
+        literals = collect_literals([*(source.text for source in sources), *list_calls(self._settings)])
         jars = self._take_jars()
         classroom = self._take_graders(sources, literals)
         sources = self._drop_other_modules(sources, classroom)
@@ -207,9 +200,7 @@ class _Parser:
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
                 "output such as 1.in and 1.out",
                 self._suggest_tests(),
-                *_explain_drivers(sources),
-                *_explain_empty_tests(sources),
-                *_explain_ignored_tests(self._ignored_tests),
+                *_explain_near_tests(sources, self._ignored_tests),
                 *(each if isinstance(each, str) else each.cause for each in (*unread, *classroom.warnings)),
                 *(["add such files for the course's tests"] if classroom.warnings else []),
             )
@@ -328,15 +319,9 @@ class _Parser:
             source.text for source in sources if not (source.in_main and self._has_test_root)
         )
         test_classes = {test.test_class.rpartition(".")[2].partition("$")[0] for test in declared}
-        solution = {
-            name: fingerprint(text)
-            for text in (
-                contents_of(self._solution, modules=dict.fromkeys(self._modules, ())).sources.values()
-                if self._solution
-                else ()
-            )
-            for name in read_declarations(text).types
-        }
+        modules = dict.fromkeys(self._modules, ())
+        solved = contents_of(self._solution, modules=modules).sources.values()
+        solution = {name: fingerprint(text) for text in solved for name in read_declarations(text).types}
         for at, source in enumerate(sources):
             if source.reason != _SETTING and source.types & test_classes:  # it may only inherit its tests
                 sources[at] = attrs.evolve(source, role=Role.TEST, reason="")
@@ -390,7 +375,7 @@ class _Parser:
         }
         configured = next((role for role, names in patterns.items() if matches_pattern(path, names)), None)
         has_tests = declares_tests(text)
-        in_main = "src/main/" in self._main_root(path)
+        in_main = "src/main/" in next(filter(path.startswith, layout.main_roots), "")
         if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
             self._take(path, Role.IGNORED, "declares no class")
             return None
@@ -420,9 +405,6 @@ class _Parser:
         return SourceFile(
             path, name, text, types, role, reason, in_main=in_main, module=layout.module_of(path)
         )
-
-    def _main_root(self, path: str) -> str:
-        return next((root for root in self._layout.main_roots if path.startswith(root)), "")
 
     def _exclusion(self, folder: str) -> str:
         """Return why the files in a folder are not part of the assignment; empty if they are."""
@@ -524,7 +506,7 @@ class _Parser:
                 and not named.intersection(path.split("/"))
                 and not matches_pattern(path, self._settings.files or ())
             ]
-        known = self._list_solution_literals(literals)
+        known = {*literals, *collect_literals(self._read_solution())} if self._solution else None
         reader = CaseReader(self._settings, known)
         pairs = reader.find_pairs([*paths, *sorted(listed)], has_other_tests=has_other_tests)
         cases = [reader.create_case(pair, partial(self._take_case_file, pair)) for pair in pairs]
@@ -536,13 +518,6 @@ class _Parser:
     def _take_case_file(self, pair: Pair, path: str) -> bytes:
         reason = describe_case_file("input" if path == pair.input else "output", pair.name)
         return json_of(self._take(path, Role.CASE, reason).read())
-
-    def _list_solution_literals(self, others: Collection[str]) -> set[str] | None:
-        """Return the strings of the solution and of the other sources; None if there is no solution."""
-        if not self._solution:
-            return None
-        texts = self._read_solution()
-        return {*others, *(literal for text in texts for literal in find_literals(text))}
 
     def _take_data(self, named: NamedPaths) -> Iterator[DataFile]:
         layout = self._layout
@@ -584,28 +559,21 @@ def _provide(source: SourceFile) -> SourceFile:
     return attrs.evolve(source, inferred=False)
 
 
-def _explain_drivers(sources: Iterable[SourceFile]) -> Iterator[str]:
-    """Name the setting for tests that are programs, such as `TestCase01.java`."""
-    drivers = [source.path for source in sources if "Test" in source.name and has_entry_point(source.text)]
-    if drivers:
+def _explain_near_tests(sources: Iterable[SourceFile], ignored: Sequence[str]) -> Iterator[str]:
+    """Name the remedy for each kind of source that its teacher may take for a test."""
+    named = [source for source in sources if "Test" in source.name]
+    if drivers := [each.path for each in named if has_entry_point(each.text)]:  # such as `TestCase01.java`
         yield (
             f"to grade the output of {abbreviate(drivers)}, give each an entry under `tests` in "
             "assignment.yml, with `main_class` and `expected`"
         )
-
-
-def _explain_empty_tests(sources: Iterable[SourceFile]) -> Iterator[str]:
-    """Name the test classes without a test method, as in exercises in which students write the tests."""
-    if empty := [each.path for each in sources if each.role is Role.PROVIDED and "Test" in each.name]:
+    if empty := [each.path for each in named if each.role is Role.PROVIDED]:  # students may write the tests
         yield (
             f"no test method in {abbreviate(empty)}: add your own tests. "
             "To grade tests that students write, add the folders `solution` and `faulty/NAME`"
         )
-
-
-def _explain_ignored_tests(paths: Sequence[str]) -> Iterator[str]:
-    if paths:
-        yield f"{abbreviate(paths)} is ignored: move it, or list it under `test_files` in assignment.yml"
+    if ignored:
+        yield f"{abbreviate(ignored)} is ignored: move it, or list it under `test_files` in assignment.yml"
 
 
 def _find_reserved(path: str, reserved: Collection[str]) -> Iterator[str]:

@@ -10,13 +10,14 @@ import attrs
 
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types, find_identifiers, read_declarations
-from cluster.source.java_text import ENDING, find_words
+from cluster.source.java_text import ENDING
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments, strip_code
 from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, FileRole, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.points.trusted_classes import REFERENCE_AFFIX, REFERENCE_PACKAGE
 from cluster.teaching.scoring.published.version import PublicFile, Version
@@ -123,9 +124,11 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
         for each in assignment.select(Role.UNDECIDED, Role.FALLBACK)
         if any(map(REFERENCE_AFFIX.search, each.types))
     ]
-    references = [*{*references, *find_reachable(parts, _list_words(references))}]
+    references = [*{*references, *find_reachable(parts, collect_words(each.text for each in references))}]
     others = [source for source in assignment.sources if source not in references]
-    used = find_reachable(references, _list_words(others) | find_test_words(assignment))
+    used = find_reachable(
+        references, collect_words(each.text for each in others) | find_test_words(assignment)
+    )
     helpers = (
         attrs.evolve(source, role=Role.PROVIDED, reason=REFERENCE, inferred=False, in_main=False)
         for source in used
@@ -142,7 +145,3 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
         other_files=(*assignment.other_files, *ignored),
         warnings=(*assignment.warnings, warning),
     )
-
-
-def _list_words(sources: Iterable[SourceFile]) -> set[str]:
-    return {word for source in sources for word in find_words(source.text)}

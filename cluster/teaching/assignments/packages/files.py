@@ -26,29 +26,17 @@ _LINK_BYTES_MAX = 4096
 _BROKEN_LINK = Member("", fault="this symbolic link leads to no file in the package: replace it by a copy")
 
 
-class Files(Mapping[str, File]):
-    """The files of a package by their paths, in lexicographical order."""
+class Files(dict[str, File]):
+    """The files of a package by their paths, in lexicographical order. It must not be changed."""
 
     def __init__(self, files: Mapping[str, File]) -> None:
-        self._files = dict(files)
         self._paths = sorted(files)
-
-    def __getitem__(self, path: str) -> File:
-        """Return a file."""
-        return self._files[path]
-
-    def __iter__(self) -> Iterator[str]:
-        """Iterate over the paths."""
-        return iter(self._paths)
-
-    def __len__(self) -> int:
-        """Return the number of files."""
-        return len(self._paths)
+        super().__init__((path, files[path]) for path in self._paths)
 
     def below(self, folder: str) -> dict[str, File]:
         """Return all files in a folder and its subfolders, by their paths relative to it."""
         start, end = (bisect_left(self._paths, folder + each) for each in "/0")  # "0" follows "/"
-        return {path[len(folder) + 1 :]: self._files[path] for path in self._paths[start:end]}
+        return {path[len(folder) + 1 :]: self[path] for path in self._paths[start:end]}
 
     def children(self, folder: str) -> list[str]:
         """Return the names of the files and folders directly in a folder."""

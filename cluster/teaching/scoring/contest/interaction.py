@@ -20,7 +20,7 @@ from cluster.api.interactive import INPUT_BYTES_MAX, Output, Restarted, Waiting
 from cluster.api.requests import encode_request
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.errors import JobError, Unavailable
-from cluster.teaching.scoring.contest.native import NativeValidator, Validation
+from cluster.teaching.scoring.contest.native import NativeValidator
 from cluster.teaching.scoring.model.problem import ProblemTest
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
@@ -94,26 +94,14 @@ class Interaction:
             if relay.is_deadlock:
                 return CaseResult(Verdict.TIME_LIMIT, message=_DEADLOCK), None
             if dialogue.result is None:
-                return _describe(CaseResult(Verdict.ABSENT), decide()), None
+                return decide().apply(CaseResult(Verdict.ABSENT)), None
             result = msgspec.json.decode(msgspec.json.encode(dialogue.result), type=ProgramOutcome)
             if result.unfinished or result.verdict in INCONCLUSIVE:
                 raise Unavailable(result.unfinished or result.message)
             run = replace(next(iter(result.runs), CaseResult(result.verdict)), stdout="", stdout_base64="")
             if run.verdict != Verdict.OK and not relay.rejects_within(REACTION_S):
                 return run, result
-            return _describe(run, decide()), result
-
-
-def _describe(run: CaseResult, decision: Validation) -> CaseResult:
-    return replace(
-        run,
-        verdict=decision.verdict,
-        detail="",
-        message=decision.message,
-        points=decision.share,
-        points_max=1.0,
-        score=decision.score,
-    )
+            return decide().apply(replace(run, detail="")), result
 
 
 class _Relay:

@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import IO
 
 import attrs
+from msgspec.structs import replace
 
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.limits import MIB
@@ -25,6 +26,7 @@ from cluster.teaching.scoring.contest.programs import language_of
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.problem import Limits, ProblemTest, Validator
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.responses import CaseResult
 
 BUILD_LIMITS = Limits(validation_s=120, validation_memory_bytes=4096 * MIB, validation_output_bytes=256 * MIB)
 
@@ -62,6 +64,11 @@ class Validation:
     message: str = ""
     share: float = 1.0
     score: float | None = None
+
+    def apply(self, run: CaseResult) -> CaseResult:
+        """Return a run with this decision."""
+        points = {"points": self.share, "points_max": 1.0, "score": self.score}
+        return replace(run, verdict=self.verdict, message=self.message, **points)
 
 
 @attrs.frozen

@@ -61,11 +61,4 @@ class Review:
             for validator in self.validators:
                 if (decision := validator.validate(test, output)).verdict != Verdict.OK:
                     break
-        return replace(
-            run,
-            verdict=decision.verdict,
-            message=decision.message,
-            points=decision.share,
-            points_max=1.0,
-            score=decision.score,
-        )
+        return decision.apply(run)

@@ -130,7 +130,10 @@ class Tasks:
         self._included = self._encode_files(problem.included)
         native = [{n: _hash_parts(f) for n, f in each.files.items()} for each in problem.native_validators]
         self._identity = hash_json([environment.identity, native])
-        jars = {name: self.parts.add_jar(name, data) for name, data in assignment.jars.items()}
+        jars = {
+            name: cast(DataAsked, self.parts.add(File.of(name, data)))
+            for name, data in assignment.jars.items()
+        }
         self._common = RunRequest(
             java=choose_java(environment),
             limits=LimitsAsked(**limits),
@@ -240,7 +243,7 @@ class Tasks:
                 text = source_text(name, file.read(), [])
                 encoded[expected_path(read_declarations(text), name)] = text
             else:
-                encoded[name] = self.parts.add_data(file)
+                encoded[name] = cast(Content, self.parts.add(file))  # a gateway refuses several parts
         return encoded
 
     def _encode_judging(self, flags: tuple[str, ...]) -> RunRequest:
@@ -301,7 +304,7 @@ class Parts(Mapping[str, bytes]):
         self._references: dict[File, DataAsked | Uploaded] = {}
 
     def add(self, file: File) -> Content | Uploaded:
-        """Return what stands for a test's input or output in a request."""
+        """Return what stands for a file in a request."""
         if file.size < UPLOAD_MIN:
             return encode_data(file.read())
         if file not in self._references:
@@ -309,14 +312,6 @@ class Parts(Mapping[str, bytes]):
             self._places |= {digest: (file, index * PART_BYTES) for index, digest in enumerate(hashes)}
             self._references[file] = Uploaded(hashes) if len(hashes) > 1 else DataAsked(sha256=hashes[0])
         return self._references[file]
-
-    def add_data(self, file: File) -> Content:
-        """Return what stands for a data file. The gateway refuses one that needs several parts."""
-        return cast(Content, self.add(file))
-
-    def add_jar(self, name: str, data: bytes) -> DataAsked:
-        """Return what stands for a jar."""
-        return cast(DataAsked, self.add(File.of(name, data)))
 
     @property
     def size(self) -> int:

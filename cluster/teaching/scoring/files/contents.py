@@ -594,11 +594,9 @@ def _supersedes(source: _Source, other: _Source) -> bool:
 
 def _roots(source_root: str) -> list[str]:
     """Return the base folders to which a project's data paths may be relative."""
-    for below in _PROJECT:
-        if source_root.endswith(f"/{below}") or source_root == below or not below:
-            project = source_root[: len(source_root) - len(below)]
-            return [source_root, project + _RESOURCES, project]
-    raise AssertionError("the last one ends every name")
+    below = next(each for each in _PROJECT if not each or f"/{source_root}".endswith(f"/{each}"))
+    project = source_root.removesuffix(below)
+    return [source_root, project + _RESOURCES, project]
 
 
 def _data_paths(file: str, roots: Collection[str], quoted: Collection[str]) -> list[str]:

@@ -5,7 +5,7 @@ A column has one definition. The two layouts of an exercise's table are released
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
 
 import msgspec
@@ -49,7 +49,7 @@ def _describe_delivery(student: Student) -> str:
     return ": ".join(filter(None, (_DELIVERIES[student.delivery], student.undelivered)))
 
 
-_COLUMNS: Mapping[str, Callable[[Student], Cell]] = {
+_COMMAND_LAYOUT: dict[str, Callable[[Student], Cell]] = {
     "ID": lambda student: student.id,
     "Name": lambda student: student.name,
     "Course": lambda student: student.course_name,
@@ -60,24 +60,15 @@ _COLUMNS: Mapping[str, Callable[[Student], Cell]] = {
     "Counted attempt": lambda student: student.counted,
     "Remarks": list_remarks,
     "Comment": lambda student: student.adjustments.comment,
+}
+_COLUMNS: dict[str, Callable[[Student], Cell]] = {
+    **_COMMAND_LAYOUT,
+    "Maximum": _COMMAND_LAYOUT["Out of"],
+    "Remark": list_remarks,
     "Submitted": lambda student: _encode_time(student.submitted),
     "Own deadline": lambda student: _encode_time(student.own_deadline),
     "Platform": _describe_delivery,
 }
-_ALIASES = {"Maximum": "Out of", "Remark": "Remarks"}
-
-_COMMAND_LAYOUT = (
-    "ID",
-    "Name",
-    "Course",
-    "Course ID",
-    "Points",
-    "Out of",
-    "Attempts",
-    "Counted attempt",
-    "Remarks",
-    "Comment",
-)
 _PAGE_LAYOUT = (
     "ID",
     "Name",
@@ -148,8 +139,8 @@ def scale_scores(
     return points, round(sum(filter(None, points)), 6)
 
 
-def _list_cells(student: Student, layout: Sequence[str]) -> list[Cell]:
-    cells = (_COLUMNS[_ALIASES.get(heading, heading)](student) for heading in layout)
+def _list_cells(student: Student, layout: Iterable[str]) -> list[Cell]:
+    cells = (_COLUMNS[heading](student) for heading in layout)
     return [round(each, 2) if isinstance(each, float) else each for each in cells]
 
 

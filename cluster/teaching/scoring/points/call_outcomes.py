@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from itertools import zip_longest
 
@@ -65,8 +66,8 @@ def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings)
     if verb == found_verb == "returns":
         return _compare_values(value, found_value, compare)
     if verb == "throws":  # students word their own messages
-        value = _strip_message(value)
-    if verb == found_verb and value == _strip_message(found_value):
+        value = value.partition(" ")[0]
+    if verb == found_verb and value == found_value.partition(" ")[0]:
         return ""
     endings = {
         "": "it ended the program",
@@ -74,11 +75,6 @@ def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings)
         "throws": f"it threw {shorten(found_value)}",
     }
     return f"expected {shorten(value) or 'no exception'}, but {endings[found_verb]}"
-
-
-def _strip_message(exception: str) -> str:
-    class_name, _space, _message = exception.partition(" ")
-    return class_name
 
 
 def _compare_values(expected: str, found: str, compare: CompareSettings) -> str:
@@ -106,10 +102,8 @@ def _is_same_token(expected: re.Match[str], found: re.Match[str], compare: Compa
 
 def _count_common(expected: str, found: str) -> int:
     """Return the offset of the first different character; 0 if one text is the start of the other."""
-    for offset in range(min(len(expected), len(found))):
-        if expected[offset] != found[offset]:
-            return offset
-    return 0
+    common = os.path.commonprefix([expected, found])  # noqa: RUF071 (these are no paths)
+    return 0 if common in {expected, found} else len(common)
 
 
 def _excerpt(value: str, token: re.Match[str] | None, offset: int) -> str:

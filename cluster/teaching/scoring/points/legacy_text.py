@@ -40,10 +40,9 @@ def convert_text(content: bytes) -> bytes:
 
 def convert_expected(case: Case) -> Case:
     """Return a test with `convert_text` applied to its expected outputs."""
-    files = []
-    for file in case.output_files:
-        if file.expected:
-            file = attrs.evolve(file, expected=convert_text(file.expected))
-        files.append(file)
+    files = (
+        attrs.evolve(file, expected=file.expected and convert_text(file.expected))
+        for file in case.output_files
+    )
     expected = None if case.expected is None else convert_text(case.expected)
     return attrs.evolve(case, expected=expected, output_files=tuple(files))

@@ -51,14 +51,9 @@ def doubt_missing_packages(
 
 def _is_uncovered(assignment: Assignment, sources: Sequence[SourceFile], solution: Collection[str]) -> bool:
     """Whether there is a solution, and these sources use none of its classes."""
-    own = (text for text in solution if not _is_given(assignment, text))
+    own = set(solution) - assignment.source_texts  # a solution may be a copy of the whole project
     solved = {name for text in own for name in find_declared_types(text)}
     return bool(solution) and all(solved.isdisjoint(find_identifiers(source.text)) for source in sources)
-
-
-def _is_given(assignment: Assignment, text: str) -> bool:
-    """Whether a solution has a source only because it is a copy of the whole project."""
-    return any(source.text == text for source in assignment.sources)
 
 
 def _find_dependent(assignment: Assignment, importing: Sequence[SourceFile]) -> list[SourceFile]:

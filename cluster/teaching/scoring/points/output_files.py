@@ -35,24 +35,12 @@ def compare_files(
 ) -> str:
     """Return the first difference, with the name of its file; empty if there is none."""
     for file in expected:
-        if file.path in written:
-            problem = _compare_file(file, written[file.path], compare)
-        else:
-            problem = _describe_missing(file, omitted)
-        if problem:
-            return problem
+        if (content := written.get(file.path)) is None:
+            if problem := _describe_missing(file, omitted):
+                return problem
+        elif file.expected is not None and (problem := compare_content(file.expected, content, compare)):
+            return f"{file.path}: {problem}" if content else f"{file.path} is empty: is it closed at the end?"
     return ""
-
-
-def _compare_file(file: OutputFile, written: bytes, compare: CompareSettings) -> str:
-    if file.expected is None:
-        return ""
-    problem = compare_content(file.expected, written, compare)
-    if not problem:
-        return ""
-    if not written:
-        return f"{file.path} is empty: is it closed at the end?"
-    return f"{file.path}: {problem}"
 
 
 def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -> str:

@@ -161,7 +161,7 @@ class Versions:
         digest = hash_json([self._secret, side.request.files])
         tasks = []
         for version, number in runs:
-            prelude = _create_prelude(side.package, side.names, hash_json([digest, version, number]))
+            prelude = _create_prelude(side, hash_json([digest, version, number]))
             files = {**self._data, **self._sources[version], **prelude}
             request = replace(side.request, unit_tests=replace(tests, files=files))
             key = hash_json([self._identity, request])
@@ -180,7 +180,7 @@ class Versions:
             {name: text for name, text in self._sources[version].items() if text != correct.get(name)}
             for version in versions
         )
-        files = {**self._data, **correct, **_create_shared_prelude(side.package, side.names)}
+        files = {**self._data, **correct, **_write_prelude(_SHARED_PRELUDE_SOURCE, side)}
         tests = replace(side.tests, files=files, variants=VariantsAsked(changes, repeats))
         request = replace(side.request, unit_tests=tests)
         key = hash_json([self._identity, request])
@@ -212,37 +212,24 @@ class Versions:
         return max(packages, default=""), suite.classes
 
 
-def _create_prelude(package: str, names: Sequence[str], nonce: str) -> dict[str, str]:
+def _write_prelude(template: str, side: _StudentSide, **fields: object) -> dict[str, str]:
+    source = template.format(
+        header=f"package {side.package};" if side.package else "",
+        name=_PRELUDE,
+        mentions=" ".join(f"private interface Has{name} {{ }}" for name in dict.fromkeys(side.names)),
+        methods=_TIMED_METHODS,
+        **fields,
+    )
+    return {f"{_name_prelude(side.package).replace('.', '/')}.java": source}
+
+
+def _create_prelude(side: _StudentSide, nonce: str) -> dict[str, str]:
     padding = [f"{nonce[:16]}{number}" for number in range(1 + int(nonce[-2:], 16))]
-    source = _PRELUDE_SOURCE.format(
-        header=f"package {package};" if package else "",
-        name=_PRELUDE,
-        hashes=int(nonce[-5:-2], 16),
-        classes=" ".join(f"private interface P{each} {{ }}" for each in padding[: int(nonce[-6], 16)]),
-        mentions=_mention(names),
-        names=", ".join(map(json.dumps, padding)),
-        methods=_TIMED_METHODS,
-    )
-    return {_locate_prelude(package): source, _LISTENERS: _name_prelude(package)}
-
-
-def _create_shared_prelude(package: str, names: Sequence[str]) -> dict[str, str]:
-    source = _SHARED_PRELUDE_SOURCE.format(
-        header=f"package {package};" if package else "",
-        name=_PRELUDE,
-        mentions=_mention(names),
-        methods=_TIMED_METHODS,
-    )
-    return {_locate_prelude(package): source}
-
-
-def _mention(names: Sequence[str]) -> str:
-    return " ".join(f"private interface Has{name} {{ }}" for name in dict.fromkeys(names))
+    classes = " ".join(f"private interface P{each} {{ }}" for each in padding[: int(nonce[-6], 16)])
+    names = ", ".join(map(json.dumps, padding))
+    files = _write_prelude(_PRELUDE_SOURCE, side, hashes=int(nonce[-5:-2], 16), classes=classes, names=names)
+    return {**files, _LISTENERS: _name_prelude(side.package)}
 
 
 def _name_prelude(package: str) -> str:
     return f"{package}.{_PRELUDE}".lstrip(".")
-
-
-def _locate_prelude(package: str) -> str:
-    return f"{_name_prelude(package).replace('.', '/')}.java"

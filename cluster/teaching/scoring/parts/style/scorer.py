@@ -13,7 +13,7 @@ from cluster.api.requests import Uploads, add_upload, encode_base64
 from cluster.api.schemas import DataAsked, JavaAsked, LimitsAsked, RunRequest
 from cluster.api.style.driver import ARCHIVE, DRIVER, read_source
 from cluster.errors import ConfigError, JobError
-from cluster.formatting import abbreviate
+from cluster.formatting import abbreviate, pluralize
 from cluster.projects.selection import match_path
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
@@ -153,9 +153,9 @@ class StyleScorer:
         listed = sorted(events, key=lambda each: not each[1].counts)[:FINDINGS_MAX]
         listed.sort(key=lambda each: (each[0], each[1].line, each[1].column))
         findings = [Finding(name, event.line, event.describe()) for name, event in listed]
-        summary = _count(count, "violation")
+        summary = pluralize(count, "violation") if count else "no violations"
         if notices:
-            summary += f", and {_count(notices, 'notice')}"
+            summary += f", and {pluralize(notices, 'notice')}"
         details = [f"The first {len(listed)} are listed."] if len(listed) < count + notices else []
         points: float | None = max(0.0, self._settings.points - count * self._settings.penalty)
         trouble = ""
@@ -249,7 +249,3 @@ def _applies(run: StyleRun, path: str, source: OwnSource) -> bool:
         and not matches(run.excludes, folder)
         for folder in run.folders
     )
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
