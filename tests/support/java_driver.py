@@ -7,8 +7,10 @@ from typing import Any
 
 import msgspec
 
+from cluster.errors import RemoteProtocolError
 from cluster.limits import Limits
-from cluster.tools.bench.driver import ANSWER_S, RunnerProcess
+from cluster.tools.bench.driver import ANSWER_S, Reply, RunnerProcess
+from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import HostFault, Input, JobResult, Program, Run, Source
 from tests.support.prepared import cache_settings, java_settings
 
@@ -20,7 +22,37 @@ STARVED_RETRIES = 3
 CGROUPS = Path("/sys/fs/cgroup")
 
 
-class JavaDriver(RunnerProcess):
+class SequentialRunner(RunnerProcess):
+    """A runner's process whose replies one thread reads in their order."""
+
+    _jobs = 0
+
+    def submit(self, program: Program, remaining_s: float = 60.0) -> str:
+        """Send a job without waiting for its outcome; returns its id."""
+        self._jobs += 1
+        job = f"{self._jobs:032x}"
+        self.send(op="run", id=job, program=program, remaining_s=remaining_s)
+        return job
+
+    def outcome(self, program: Program, remaining_s: float = 60.0) -> JobResult:
+        """Run a job to its end."""
+        job = self.submit(program, remaining_s)
+        reply = self.read(ANSWER_S * self.patience)
+        if reply.id != job or reply.outcome is None:
+            raise RemoteProtocolError("another_answer")
+        return reply.outcome
+
+    def snapshot(self) -> Reply:
+        """Return the runner's counters and the capacities that it reported."""
+        self.send(op="snapshot")
+        return self.read()
+
+    def jvms(self) -> list[int]:
+        """Return the ids of all JVMs below the process."""
+        return [process.pid for process in tree([self.pid]) if process.name == "java"]
+
+
+class JavaDriver(SequentialRunner):
     """A running `JavaRunner` process; `start` is the first line that it wrote.
 
     Attributes:

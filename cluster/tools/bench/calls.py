@@ -58,7 +58,7 @@ class Kind(msgspec.Struct, frozen=True):
     Attributes:
         body: what it does beside summing up its input.
         ends: `status`, that of the run, and its exit status.
-        share: how many of `SHARES` programs are of this kind.
+        share: how many of 20 programs are of this kind.
     """
 
     name: str
@@ -77,7 +77,6 @@ KINDS = (
         "endless", "while (sum != 0 || args.length == 0) sum |= 1;", ("Failed", "TimeLimitExceeded", None), 1
     ),
 )
-SHARES = sum(kind.share for kind in KINDS)
 
 
 class Call(msgspec.Struct, frozen=True):

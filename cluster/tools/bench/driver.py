@@ -17,10 +17,9 @@ from typing import IO, Any, cast
 import msgspec
 
 from cluster.core.events import RunProgressed
-from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.errors import Unavailable
 from cluster.tools.bench.temporary import temporary_directory
-from cluster.tools.bench.usage import tree
-from cluster.wire.jobs import JobResult, Program
+from cluster.wire.jobs import JobResult
 
 ANSWER_S = 60.0
 """How long one response may take."""
@@ -71,7 +70,6 @@ class RunnerProcess:
         self._selector = selectors.DefaultSelector()
         self._selector.register(self._output, selectors.EVENT_READ)
         self._pending = b""
-        self._jobs = 0
         self.start = self.read(START_S * self.patience)
 
     def read(self, patience_s: float | None = ANSWER_S) -> Reply:
@@ -94,30 +92,6 @@ class RunnerProcess:
         """Send one line to the process."""
         self._input.write(msgspec.json.encode(request) + b"\n")
         self._input.flush()
-
-    def submit(self, program: Program, remaining_s: float = 60.0) -> str:
-        """Send a job without waiting for its outcome; returns its id."""
-        self._jobs += 1
-        job = f"{self._jobs:032x}"
-        self.send(op="run", id=job, program=program, remaining_s=remaining_s)
-        return job
-
-    def outcome(self, program: Program, remaining_s: float = 60.0) -> JobResult:
-        """Run a job to its end."""
-        job = self.submit(program, remaining_s)
-        reply = self.read(ANSWER_S * self.patience)
-        if reply.id != job or reply.outcome is None:
-            raise RemoteProtocolError("another_answer")
-        return reply.outcome
-
-    def snapshot(self) -> Reply:
-        """Return the runner's counters and the capacities that it reported."""
-        self.send(op="snapshot")
-        return self.read()
-
-    def jvms(self) -> list[int]:
-        """Return the ids of all JVMs below the process."""
-        return [process.pid for process in tree([self.pid]) if process.name == "java"]
 
     def stop(self) -> int:
         """Close the process's input, wait for its end, and return its exit code."""

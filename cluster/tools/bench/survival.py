@@ -97,39 +97,39 @@ def measure(kills: int, programs: int, base_port: int, log: Log) -> Report:
     log("starting a cluster of one gateway and three peers, twice")
     begin = time.perf_counter()
     with temporary_cluster(base_port) as cluster:
-        return _measure(cluster, begin, kills, programs, log)
+        gateway = cluster.gateway_url
+        run = partial(_run_and_check, gateway)
+        correct = [run("first")]
+        first = time.perf_counter() - begin
+        cluster.down()
+        begin = time.perf_counter()
+        cluster.start()
+        cluster.wait_until_serving()
+        correct.append(run("first"))
+        later = time.perf_counter() - begin
+        correct += map(run, ["settle", "too"])  # a program for each worker
+        time.sleep(SETTLE_S)
+        log(f"{programs} distinct programs")
+        hello = drive(run, [f"n{number}" for number in range(programs)])
+        log(f"the same program {CACHED_REQUESTS} times, on new connections, {HITS} on open ones")
+        cached = drive(run, ["n0"] * CACHED_REQUESTS)
 
+        source = PROGRAM.format(tag="n0")
+        requests = (
+            ("/compileandrun", "text/x-java-source", source.encode()),
+            ("/v1/run", "application/json", msgspec.json.encode({"source": source})),
+        )
+        cache_results = tuple(
+            _repeat(cluster, *request, count) for request in requests for count in CONNECTIONS
+        )
+        lost = [*correct, *hello.results, *cached.results].count(False) + sum(
+            one.wrong for one in cache_results
+        )
 
-def _measure(cluster: LocalCluster, begin: float, kills: int, programs: int, log: Log) -> Report:
-    gateway = cluster.gateway_url
-    run = partial(_run_and_check, gateway)
-    correct = [run("first")]
-    first = time.perf_counter() - begin
-    cluster.down()
-    begin = time.perf_counter()
-    cluster.start()
-    cluster.wait_until_serving()
-    correct.append(run("first"))
-    later = time.perf_counter() - begin
-    correct += map(run, ["settle", "too"])  # a program for each worker
-    time.sleep(SETTLE_S)
-    log(f"{programs} distinct programs")
-    hello = drive(run, [f"n{number}" for number in range(programs)])
-    log(f"the same program {CACHED_REQUESTS} times, on new connections, {HITS} on open ones")
-    cached = drive(run, ["n0"] * CACHED_REQUESTS)
-
-    source = PROGRAM.format(tag="n0")
-    requests = (
-        ("/compileandrun", "text/x-java-source", source.encode()),
-        ("/v1/run", "application/json", msgspec.json.encode({"source": source})),
-    )
-    cache_results = tuple(_repeat(cluster, *request, count) for request in requests for count in CONNECTIONS)
-    lost = [*correct, *hello.results, *cached.results].count(False) + sum(one.wrong for one in cache_results)
-
-    killed = []
-    for number in range(kills):
-        killed.append(_kill_leader(cluster, f"k{number}"))
-        log(f"leader killed, {number + 1} of {kills}: answered after {killed[-1] * 1000:.0f} ms")
+        killed = []
+        for number in range(kills):
+            killed.append(_kill_leader(cluster, f"k{number}"))
+            log(f"leader killed, {number + 1} of {kills}: answered after {killed[-1] * 1000:.0f} ms")
     return Report(
         machine(),
         round(first, 2),

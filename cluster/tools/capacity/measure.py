@@ -11,12 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import msgspec
-import yaml
 
 from cluster import client
-from cluster.config import load
 from cluster.errors import ClusterError, RemoteProtocolError, Unavailable
-from cluster.local import provision
+from cluster.local.node_files import make_node
 from cluster.local.processes import Port, Process, require_free, spawn, stop, wait_until
 from cluster.tools import http_client
 from cluster.tools.bench.temporary import temporary_directory
@@ -110,8 +108,6 @@ def make_nodes(directory: Path, workers: int, slots: int, base_port: int, gatewa
     members = _members(workers, base_port, gateways)
     files = []
     for member in members:
-        home = directory / f"node-{member['id']}"
-        home.mkdir()
         document = {
             "cluster": "capacity",
             "node": member["id"],
@@ -121,9 +117,8 @@ def make_nodes(directory: Path, workers: int, slots: int, base_port: int, gatewa
             "profile": "slow",
             "work": {"slots": slots},
         }
-        files.append(home / "node.yml")
-        files[-1].write_text(yaml.safe_dump(document))
-        provision.provision(load(files[-1]), directory / "authority")
+        files.append(directory / f"node-{member['id']}" / "node.yml")
+        make_node(files[-1], document, directory / "authority")
     return files
 
 
@@ -142,10 +137,14 @@ def _send_over_http(port: int) -> Iterator[None]:
 
 def serves(port: int) -> bool:
     """Whether the gateway at this port follows the leader."""
+    return _look(port).leader == LEADER
+
+
+def _look(port: int) -> client.ClusterView:
     try:
-        return client.look(f"http://{HOST}:{port}").leader == LEADER
+        return client.look(f"http://{HOST}:{port}")
     except (Unavailable, RemoteProtocolError):
-        return False
+        return client.ClusterView()
 
 
 def start_nodes(directory: Path, name: str, files: list[Path], window: int = 0) -> Process:
@@ -159,10 +158,7 @@ def wait_for_workers(base_port: int, workers: int, directory: Path) -> None:
     """Wait until the leader leads and knows every worker's slots."""
 
     def is_ready() -> bool:
-        try:
-            view = client.look(f"http://{HOST}:{base_port + 3}")
-        except (Unavailable, RemoteProtocolError):
-            return False
+        view = _look(base_port + 3)
         return view.leader == LEADER and sum(node.slots > 0 for node in view.nodes) == workers
 
     if not wait_until(is_ready, READY_S):

@@ -86,11 +86,11 @@ class WorkerGroup:
         """Return this simulated worker's own row of the gossip table."""
         return GossipEntry(member.me, member.boot, self._heartbeat, member.facts.version)
 
-    def round(self, member: SimulatedWorker, *, ask: bool) -> Sequence[Gossip]:
+    def round(self, member: SimulatedWorker) -> Sequence[Gossip]:
         """Return one gossip round of `member` to one node, as many datagrams as a real node would send."""
         rows = [*(self.row(other) for other in self.members if other is not member), *self._heard.values()]
         rows.sort(key=lambda row: row.node)
-        whole = build_datagrams(self.row(member), rows, self._gossip.interval_s, ask=ask)
+        whole = build_datagrams(self.row(member), rows, self._gossip.interval_s)
         return self._window.take_next(whole, max(1, PUSH_DATAGRAMS_MAX // self._gossip.fanout))
 
     def reply(self, member: SimulatedWorker, entries: Sequence[GossipEntry]) -> Sequence[Gossip]:
@@ -170,9 +170,9 @@ class SimulatedWorker:
         """Listen for the leader's heartbeats."""
         self._datagrams.listen(self._config.me.host, self._config.me.udp)
 
-    def gossip_to(self, node: NodeId, *, ask: bool = False) -> None:
+    def gossip_to(self, node: NodeId) -> None:
         """Send one round of gossip to `node`."""
-        for part in self._group.round(self, ask=ask):
+        for part in self._group.round(self):
             self._datagrams.send(node, part)
 
     def _feed(self, event: Event) -> None:
@@ -183,8 +183,6 @@ class SimulatedWorker:
                 self._channels.send(channel, self._hello())
             case FrameArrived(channel=channel, frame=frame):
                 self._handle_frame(channel, frame)
-            case _:
-                pass
 
     def _heard(self, sender: NodeId, message: object) -> None:
         match message:
@@ -200,8 +198,6 @@ class SimulatedWorker:
                         self._datagrams.send(sender, part)
             case FactsWanted() if (delta := self._group.facts.build_delta(message)) is not None:
                 self._datagrams.send(sender, delta)
-            case _:
-                pass
 
     def _hello(self) -> Frame:
         return self._terms.build_hello(
@@ -220,5 +216,3 @@ class SimulatedWorker:
                 self._channels.send(channel, Finished(DispatchKey(job.id, epoch, attempt), self.outcome))
             case Ping(nonce=nonce):
                 self._channels.send(channel, Pong(nonce))
-            case _:
-                pass

@@ -13,9 +13,8 @@ from pathlib import Path
 import click
 import msgspec
 
-from cluster.tools.bench.driver import RunnerProcess
 from cluster.wire.jobs import Verdict
-from tests.support.java_driver import main_class, program
+from tests.support.java_driver import SequentialRunner, main_class, program
 
 TEMPLATE = Path("roles/javacluster/templates/javacluster.service.j2")
 WANTED = ("namespaces", "seccomp", "cgroup2")
@@ -46,7 +45,7 @@ def hardening(template: str) -> list[str]:
     return [f"--property={line}" for line in lines if not line.startswith(skipped)]
 
 
-class AsUnit(RunnerProcess):
+class AsUnit(SequentialRunner):
     """Started by systemd, spoken to through its pipes."""
 
     patience = 10.0

@@ -161,11 +161,7 @@ class Monitor:
             with contextlib.suppress(*NETWORK_ERRORS):  # the students' requests report that
                 response = await self._browser.fetch("/metrics", {})
                 self._response_times_s.append(time.monotonic() - began)
-                self.epochs.update(_read_gauge(response.body, b"epoch"))
+                self.epochs.update(map(float, re.findall(rb"(?m)^javacluster_epoch (\S+)$", response.body)))
             due = time.monotonic() + SAMPLE_S
             await asyncio.sleep(SAMPLE_S)
             self.own_lags_s.append(time.monotonic() - due)
-
-
-def _read_gauge(metrics: bytes, name: bytes) -> list[float]:
-    return [float(value) for value in re.findall(rb"(?m)^javacluster_%b (\S+)$" % name, metrics)]

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 
-from cluster.tools.bench.calls import KINDS, SHARES, Burst, Report, calls, format_page
+from cluster.tools.bench.calls import KINDS, Burst, Report, calls, format_page
 from cluster.tools.reports import Percentiles
 
 
 def test_calls_are_of_all_kinds_and_each_program_has_its_inputs() -> None:
-    made = list(calls(2 * SHARES, KINDS))
+    made = list(calls(40, KINDS))
     assert Counter(call.kind for call in made) == {kind: 2 * kind.share for kind in KINDS}
     assert len({call.source for call in made}) == len(made)
     made = list(calls(30, inputs=10))
