@@ -26,7 +26,6 @@ from cluster.teaching.assignments.steps.verification import Verifier, survey_cla
 from cluster.teaching.assignments.zipped import unpack_assignment
 from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.class_grading.unproven_tests import UnprovenTests
-from cluster.teaching.scoring.contest.judging import judging_steps
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.parts.registry import verify_parts
@@ -94,6 +93,8 @@ def _pass_gate(steps: Steps) -> Steps:
 def _grade(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Sequence[Submission]) -> Steps:
     model, environment = yield Work(lambda: _prepare(model, runtimes))
     if model.problem:
+        from cluster.teaching.scoring.contest.judging import judging_steps  # only packages need it
+
         try:
             yield from judging_steps(queue, model, model.problem, environment, runtimes, found)
         except ConfigError:
@@ -152,7 +153,7 @@ def _verify_and_grade(
         """Yield the later computations for the rubric that the sources suggest."""
         likely = Rubric(assignment, build_items(assignment, None, is_solution=False), policy=policy)
         yield check_idle_program(likely, environment)
-        yield verify_visible_part(likely, requests)
+        yield verify_visible_part(likely, requests, submissions)
         likely = attrs.evolve(likely, may_omit_visible_job=likely.has_hidden_units and not assignment.modules)
         grader = SubmissionGrader(requests.for_submissions(likely), likely, environment)
         yield from (grader.grade(each) for each in submissions[:GUESSED_MAX] if not each.is_reference)
@@ -171,7 +172,7 @@ def _verify_and_grade(
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
         rubric = yield from check(check_idle_program(rubric, environment))
         rubric = yield from check(verify_parts(rubric, environment))
-        rubric = yield from queue.run(verify_visible_part(rubric, requests))
+        rubric = yield from queue.run(verify_visible_part(rubric, requests, submissions))
     except (ConfigError, Unfinished):
         yield Work(queue.kept.finish)  # otherwise the next run would find the same jobs
         raise

@@ -17,7 +17,6 @@ from cluster.projects.data_files import NamedPaths
 from cluster.source.java_text import find_literals
 from cluster.source.path_texts import find_path_texts
 from cluster.source.tested_files import lists_top_folder
-from cluster.teaching.assignments.statement_files import label_statement_files
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import (
     ONLY_HIDDEN,
@@ -60,6 +59,8 @@ def settle_data(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     reasons = {UNNEEDED} if assignment.shown is None else {UNNEEDED, UNNAMED}
     if not any(file.reason in reasons for file in rubric.assignment.other_files):
         return rubric
+    from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
+
     paths = [file.path for file in label_statement_files(rubric.assignment).files if file.reason in reasons]
     note = (
         f"Left out, because no test needs it: {', '.join(paths)}. `files` lists the files that programs get"

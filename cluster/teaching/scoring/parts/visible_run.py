@@ -11,6 +11,7 @@ job with all tests can only cause a needless job, whose result is then replaced 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 
 import attrs
 
@@ -28,21 +29,34 @@ from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.task import Task, select_sources
 
+_TRIED_MAX = 2
+"""Submissions that stand in for a missing solution. All others wait for them, even if one loops."""
 
-def verify_visible_part(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubric]:
-    """Set `may_omit_visible_job` if the visible tests alone compile silently with the teacher's code."""
+
+def verify_visible_part(
+    rubric: Rubric, requests: ModuleRequests, submissions: Sequence[Submission] = ()
+) -> Rounds[Rubric]:
+    """Set `may_omit_visible_job` if the visible tests alone compile silently with some program.
+
+    That program is the solution. Without one, it is the starter code or one of the first submissions.
+    """
     assignment = rubric.assignment
     if assignment.modules or not rubric.has_hidden_units:
         return rubric
     if any(item.disabled and not item.hidden for item in rubric.items):  # feedback has JUnit's reason
         return rubric
-    program = contents_of(assignment.solution) if assignment.solution else starter_of(assignment) or EMPTY
-    try:
-        tasks = requests.for_submissions(rubric).build_tasks(program)
-    except JobError:
-        return rubric
-    (result,) = yield tasks.visible_tests
-    return attrs.evolve(rubric, may_omit_visible_job=_compiles_silently(result))
+    requests = requests.for_submissions(rubric)
+    tasks: list[Task] = []
+    with suppress(JobError):
+        program = contents_of(assignment.solution) if assignment.solution else starter_of(assignment) or EMPTY
+        tasks += requests.build_tasks(program).visible_tests
+    for submission in () if assignment.solution else submissions[:_TRIED_MAX]:
+        with suppress(JobError):
+            whole, alone, *_cases = requests.build_tasks(contents_of(submission.files)).list_all()
+            if not _names_changed_class(rubric, whole, alone):
+                tasks.append(alone)
+    results = yield tasks
+    return attrs.evolve(rubric, may_omit_visible_job=any(map(_compiles_silently, results)))
 
 
 def run_tasks(

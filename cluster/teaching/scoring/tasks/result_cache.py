@@ -25,9 +25,11 @@ LOCK_TIMEOUT_S = 1.0
 """Timeout for the database lock, which a grading holds while it runs."""
 
 _TABLES = """
+BEGIN;
 CREATE TABLE IF NOT EXISTS round (name TEXT NOT NULL);
 CREATE TABLE IF NOT EXISTS answers (key TEXT PRIMARY KEY, answer BLOB NOT NULL, used INTEGER NOT NULL);
 """
+"""The transaction ends with the first round, as each commit waits for the disk."""
 
 
 class Kept(Protocol):

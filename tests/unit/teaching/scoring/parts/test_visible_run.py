@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.parts.visible_run import run_tasks, verify_visible_part
@@ -110,6 +111,17 @@ def test_a_version_may_omit_the_job_only_if_its_visible_part_compiles_silently(t
 
 def test_grade_omits_the_job_as_an_exercise_does(tmp_path):
     assert may_omit(create_rubric(tmp_path, shown=None))
+
+
+@pytest.mark.parametrize(("source", "omits"), [(FULL, True), ("class Bank { Checks checks; }", False)])
+def test_a_submission_stands_in_for_the_solution_unless_it_names_a_changed_class(tmp_path, source, omits):
+    def respond(task):
+        return ALONE if "Bank.java" in task.request.files else replace(ALONE, compilation=WARNING)
+
+    rubric = create_rubric(tmp_path, shown=None)
+    submission = Submission(Student("ann"), (File.of("Bank.java", source.encode()).as_entry("Bank.java"),))
+    rounds = verify_visible_part(rubric, ModuleRequests(rubric.assignment, ENVIRONMENT), [submission])
+    assert finish(rounds, respond)[0].may_omit_visible_job == omits
 
 
 def test_a_version_with_a_disabled_visible_test_never_omits_the_job(tmp_path):
