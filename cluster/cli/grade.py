@@ -35,13 +35,11 @@ from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
-from cluster.teaching.authoring.publication import turn_off_protection
 from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
 from cluster.teaching.class_grading.reports.spool import GradeSpool
 from cluster.teaching.class_grading.students.matching import add_statuses
 from cluster.teaching.class_grading.students.submissions import find_submissions
-from cluster.teaching.scoring.contest.judging import submission_of
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import list_notes
@@ -171,6 +169,8 @@ def grade(
         work = fetch_work(target, students, current_ids)
         found = [each for own in work for each in own.submissions]
     if unprotected or (target and model.tests and not target.exercise.protected):
+        from cluster.teaching.authoring.publication import turn_off_protection  # imports Markdown
+
         model = turn_off_protection(model)
     if listed:
         model = adopt_scale(model, listed)
@@ -284,6 +284,8 @@ def _check_package(
         return 0
     if any(needs_all_tests(solution) for solution in problem.solutions):
         problem = attrs.evolve(problem, stop=False)
+    from cluster.teaching.scoring.contest.judging import submission_of  # only packages need it
+
     submissions = [submission_of(solution) for solution in problem.solutions]
     grades = list(
         _grade_all(gateway, attrs.evolve(assignment, problem=problem), submissions, folder, again=again)

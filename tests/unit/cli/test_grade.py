@@ -137,3 +137,11 @@ def test_the_client_for_twisted_grades_too(url: str, course: Path) -> None:
     command = [sys.executable, "-c", ON_TWISTED, url, str(course / "bank"), str(course / "class")]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     assert (done.stdout, done.stderr) == ("ann=1 Jürgen=0\n", "")
+
+
+@pytest.mark.exhaustive
+def test_grading_imports_neither_markdown_nor_the_judging_of_contests():
+    script = "import sys, cluster.cli.grade, cluster.teaching.class_grading.grader; print(*sys.modules)"
+    modules = subprocess.check_output([sys.executable, "-c", script], text=True).split()
+    assert "cluster.teaching.scoring.tasks.job_queue" in modules
+    assert {"markdown_it", "cluster.teaching.scoring.contest.judging"}.isdisjoint(modules)
