@@ -337,7 +337,7 @@ class Playground(View):
         self.until(is_offered, f"{name} is offered")
         if accept:
             time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
-            self.press(Keys.TAB)
+            self.press(*([] if self.all("li[aria-selected]") else [Keys.DOWN]), Keys.TAB)
 
     def console(self) -> str:
         return self.text("#console")

@@ -96,9 +96,23 @@ def test_common_members_come_first_and_overloads_share_a_row(page: Playground):
     assert page.cursor_line()[1] == "System.out.println(s.substring())"
 
 
+@pytest.mark.parametrize("key", [Keys.ENTER, Keys.TAB], ids=["Enter", "Tab"])
+def test_enter_and_tab_accept_only_a_selected_completion_or_a_template(page: Playground, key):
+    page.load({"A.java": "class A { void go(int count) {\n\n} }"})
+    page.wait_for("#summary", "No problems")
+    page.focus_editor()
+    page.press(Keys.DOWN)
+    for typed, first, keys in (("sout", "sout", ""), ("cou", "count", Keys.DOWN), ("+cou", "count", "")):
+        page.press(typed)
+        page.complete(first, accept=False)
+        time.sleep(0.1)  # CodeMirror ignores keys for 75 ms after the list has opened
+        page.press(keys + key)
+    assert "".join(page.code().split()) == "classA{voidgo(intcount){System.out.println(count+cou);}}"
+
+
 @pytest.mark.parametrize("style", [pytest.param("SAME_LINE", marks=pytest.mark.lengthy), "NEXT_LINE"])
 def test_a_program_that_is_typed_key_by_key_equals_the_books(page: Playground, style):
-    """Each line that ends in a word waits for the compiler's proposals, as a slow typist's would."""
+    """Each Enter or Tab after a word waits for the compiler's proposals, as a slow typist's would."""
     page.script("""const real = fetch;
         window.pending = 0;
         window.fetch = (address, options) => {
@@ -112,14 +126,14 @@ def test_a_program_that_is_typed_key_by_key_equals_the_books(page: Playground, s
     for program in getattr(textbook_programs, style):
         lines = [line.strip() for line in program.splitlines()]
         page.chord(Keys.CONTROL, "a")  # the first key replaces the previous program
-        for keys in re.split(r"(?<=\w)(?=\n)", "\n".join(lines)):
-            page.press(keys.replace("\n", Keys.ENTER))
+        for keys in re.split(r"(?<=\w)(?=[\n\t])", "\n".join(lines)):
+            page.press(keys.replace("\n", Keys.ENTER).replace("\t", Keys.TAB))
             time.sleep(0.2)  # the editor asks after 150 ms
             page.until(lambda: not page.script("return pending"), "the proposals have arrived")
             if page.all(".cm-tooltip-autocomplete"):
                 open_lists += 1
                 time.sleep(0.1)
-        assert [line.strip() for line in page.code().splitlines()] == lines
+        assert [line.split() for line in page.code().splitlines()] == [line.split() for line in lines]
     assert open_lists > 0
 
 

@@ -1,4 +1,4 @@
-"""Ten programs as a first course's book prints them, for typing."""
+"""Ten programs as a first course's book prints them, for typing. Some words are followed by a tab."""
 
 from __future__ import annotations
 
@@ -44,6 +44,7 @@ public class Leap {
         boolean leap = true
             && years > year
             && year % 4 == 0;
+        int	days = year	+ years;
         return leap;
     }
 }
@@ -77,6 +78,7 @@ public enum Day {
 public class Circle implements Shape {
     @Override
     public double area() {
+        double	result = Math.E	* 0;
         return Math.PI;
     }
 }

@@ -1,6 +1,6 @@
 // The editor: one CodeMirror view, and for each file a state with its undo history and diagnostics.
 
-import { acceptProposal, completion } from "./completion.js";
+import { completion } from "./completion.js";
 import { el } from "./dom.js";
 import { HIGHLIGHTING } from "./highlighting.js";
 import { addImport } from "./java-text.js";
@@ -138,7 +138,7 @@ const EXTENSIONS = [
   cm.indentUnit.of("    "),
   cm.keymap.of([
     { key: "Mod-Enter", run: () => true, shift: () => true }, // the playground handles them
-    { key: "Tab", run: (view) => acceptProposal(view) || insertIndent(view), shift: cm.indentLess },
+    { key: "Tab", run: (view) => cm.acceptCompletion(view) || insertIndent(view), shift: cm.indentLess },
     { key: "Alt-Enter", run: applyQuickFix },
     { key: "F8", run: goToNextProblem },
     ...cm.closeBracketsKeymap,

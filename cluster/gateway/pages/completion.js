@@ -72,31 +72,31 @@ const FOCUSABLE_LIST = cm.EditorView.updateListener.of(({ view }) =>
   view.dom.querySelector(".cm-tooltip-autocomplete > ul")?.setAttribute("tabindex", "0"),
 );
 
-/** Select the first proposal of an open list, unless one is selected.
- * @param {cm.EditorView} view */
-function selectProposal(view) {
-  if (cm.currentCompletions(view.state).length && !cm.selectedCompletion(view.state))
+/** Enter and Tab accept only a selected proposal, because nothing tells whether the typed word is complete.
+ * Select the first one if the user has asked for the list, or has typed the whole name of a template.
+ * @type {(view: cm.EditorView, isRequested: boolean) => void} */
+function preselect(view, isRequested) {
+  const { state } = view;
+  const [first] = cm.currentCompletions(state);
+  if (!first || cm.selectedCompletion(state)) return;
+  if (isRequested || (TEMPLATES.includes(first) && first.label === readWord(state, state.selection.main.head)))
     view.dispatch({ effects: cm.setSelectedCompletion(0) });
 }
 
-/** @param {cm.EditorView} view */
-export function acceptProposal(view) {
-  selectProposal(view);
-  return cm.acceptCompletion(view);
-}
+/** @type {(state: cm.EditorState, end: number) => string} */
+const readWord = (state, end) => state.sliceDoc(Math.max(0, end - 200), end).match(WORD)?.[0] ?? "";
 
 /** @param {(position: Position, explicit: boolean) => Promise<CompletionsResponse | null>} complete */
 export function completion(complete) {
   let isRequested = false;
   const proposals = cm.autocompletion({
-    // Enter accepts a selected proposal, and nothing tells whether the typed word is complete already.
     selectOnOpen: false,
     activateOnTypingDelay: 150,
     override: [
       async (context) => {
         const { state, pos, explicit } = context;
         const line = state.doc.lineAt(pos);
-        const word = state.sliceDoc(Math.max(line.from, pos - 200), pos).match(WORD)?.[0] ?? "";
+        const word = readWord(state, pos);
         const from = pos - word.length;
         const member = state.sliceDoc(from - 1, from) === ".";
         const node = cm.syntaxTree(state).resolveInner(pos, -1).name;
@@ -113,6 +113,6 @@ export function completion(complete) {
       },
     ],
   });
-  const preselection = cm.EditorView.updateListener.of(({ view }) => isRequested && selectProposal(view));
+  const preselection = cm.EditorView.updateListener.of(({ view }) => preselect(view, isRequested));
   return [proposals, preselection, FOCUSABLE_LIST];
 }
