@@ -11,6 +11,7 @@ from twisted.web.server import Request
 from cluster.api.authoring import AUTHORING
 from cluster.api.exercises import EXERCISES
 from cluster.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
+from cluster.api.problem_codes import RECEIPT
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
@@ -115,7 +116,8 @@ class Exercises(Extension):
         async def handle(request: Request, **variables: str) -> Reply | None:
             self.students.record_arrival(request)
             request.is_background = is_teachers  # type: ignore[attr-defined]  # `BoundedRequest` has it
-            await self.students.load_key()
+            if RECEIPT not in declared.headers:  # `authenticate_work` waits after it has noted the work
+                await self.students.load_key()
             return await declared.handler(request, **variables)
 
         errors = (429, 503, 404) if VARIABLE.search(declared.path) else (429, 503)

@@ -87,9 +87,7 @@ class DraftRoutes:
 
         It may not replace a draft that its client has not seen.
         """
-        credential = self._students.authenticate(request, DRAFTS)
         body = body_of(request)
-        self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)
         kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
 
         def parse() -> _ParsedDraft:
@@ -97,6 +95,8 @@ class DraftRoutes:
             files = msgspec.msgpack.encode(asked.draft.files, order="sorted")
             return _ParsedDraft(asked, msgspec.msgpack.encode(asked.draft), files)
 
+        credential = await self._students.authenticate_work(request, DRAFTS, len(body), parse)
+        self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)
         parsed = await self._context.offload(request, len(body), parse)
         version, record = await self._students.write(
             request, credential, _write, parsed, replaces_earlier=True

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
+from functools import partial
 from http import HTTPStatus
 from typing import NamedTuple
 
@@ -135,17 +136,18 @@ class StudentRoutes:
     )
     async def submit(self, request: Request) -> Reply:
         """Submit files; with `wait`, respond once they are graded."""
-        credential = self._students.authenticate(request, PROGRAMS)
         body = body_of(request)
         key = key_of(request)
+        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+        parse = partial(parse_submission, body, *kind)
+        credential = await self._students.authenticate_work(
+            request, PROGRAMS, len(body), lambda: Submission(key, parse()[1])
+        )
         wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
         until_timeout = _is_until_timeout(request)
-        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
-        submitted, encoded = await self._context.offload(
-            request, len(body), lambda: parse_submission(body, *kind)
-        )
+        submitted, encoded = await self._context.offload(request, len(body), parse)
         if credential.student == PRACTICE:
-            return await self._practise(request, credential, submitted)
+            return await self._practise(request, credential, submitted, len(body))
         number = await self._students.write(request, credential, accept_submissions, Submission(key, encoded))
         self._queue.wake()
         attempt = await self._wait(request, credential, number, wait_s, until_timeout=until_timeout)
@@ -196,7 +198,9 @@ class StudentRoutes:
             request, stored.size, lambda: disclosure.complete_attempt(*decode_attempt(stored, late=late))
         )
 
-    async def _practise(self, request: Request, credential: Credential, submitted: SubmittedFiles) -> Reply:
+    async def _practise(
+        self, request: Request, credential: Credential, submitted: SubmittedFiles, size: int
+    ) -> Reply:
         session = await self._students.open_session(credential)
         exercise = session.exercise
         if refusal := rules.explain_refusal(session.rules, (), session.now):
@@ -205,7 +209,7 @@ class StudentRoutes:
         correlation = msgspec.structs.replace(correlation_of(request), attempt=exercise.id)
         student = self._context.holder(request)
         options = SubmitOptions(tenant=exercise.tenant, student=student, correlation=correlation)
-        with self._practice.hold(student, len(body_of(request))) as on_long:
+        with self._practice.hold(student, size) as on_long:
             options = attrs.evolve(options, on_long=on_long)
             graded = await self._runner.grade(loaded, submitted, options, Purpose.PRACTICE)
         result = graded.results.public

@@ -1,13 +1,14 @@
 """Proves when work arrived that the store could not take, so that its retry is as punctual as it was.
 
 There are two proofs. A gateway's own table outlasts its restart, and serves clients that got no response.
-A receipt comes with the 503, and is valid at all gateways of the store.
+A receipt comes with the 503, and is valid at all gateways of the cluster. Neither needs the store.
 """
 
 from __future__ import annotations
 
 import hmac
 import threading
+from collections.abc import Iterable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -32,18 +33,19 @@ SAVE_S = 0.5
 _Table = dict[str, dict[bytes, float]]
 
 
-def sign_receipt(key: bytes, subject: str, arrival: float) -> str:
+def sign_receipt(key: str, subject: str, arrival: float) -> str:
     """Return the proof that some work arrived at a Unix time. `subject` names the work and its owner."""
     microseconds = round(arrival * 1e6)
-    return f"{microseconds}.{hmac.digest(key, f'arrival {subject} {microseconds}'.encode(), 'sha256').hex()}"
+    signature = hmac.digest(key.encode(), f"arrival {subject} {microseconds}".encode(), "sha256")
+    return f"{microseconds}.{signature.hex()}"
 
 
-def read_receipt(key: bytes, subject: str, receipt: str, now: float) -> float | None:
+def read_receipt(keys: Iterable[str], subject: str, receipt: str, now: float) -> float | None:
     """Return the time in a receipt, unless that was too long ago, or it is no receipt for this subject."""
     with suppress(ValueError, OverflowError):
         arrival = int(receipt.partition(".")[0]) / 1e6
-        is_signed = hmac.compare_digest(sign_receipt(key, subject, arrival).encode(), receipt.encode())
-        if is_signed and now - arrival <= KEPT_S:
+        signed = (sign_receipt(key, subject, arrival).encode() for key in keys)
+        if now - arrival <= KEPT_S and any(hmac.compare_digest(each, receipt.encode()) for each in signed):
             return arrival
     return None
 
@@ -93,8 +95,10 @@ class FirstArrivals:
         first = self._owners.get(owner, {}).get(digest)
         return None if first is None or now - first > KEPT_S else first
 
-    def remember(self, owner: str, digest: bytes, arrival: float) -> None:
-        """Note the first arrival of a content."""
+    def remember(self, owner: str, digest: bytes, arrival: float, *, is_verified: bool = True) -> None:
+        """Note the first arrival of a content. Unverified owners may be invented, so they displace nobody."""
+        if not is_verified and owner not in self._owners and len(self._owners) >= OWNERS_MAX // 2:
+            return
         others = [each for each in self._owners.pop(owner, {}).items() if each[0] != digest]
         self._owners[owner] = dict([*others, (digest, arrival)][-CONTENTS_MAX:])
         if len(self._owners) > OWNERS_MAX:

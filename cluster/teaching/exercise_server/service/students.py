@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from functools import partial
 from http import HTTPStatus
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, NamedTuple, Protocol, TypeVar, cast
 from weakref import WeakKeyDictionary
 
 from twisted.internet.defer import Deferred
@@ -94,6 +95,28 @@ class Work(Protocol):
         """A retry with this key is stored once. Without a key, a receipt could be used again and again."""
 
 
+class _Claim(NamedTuple):
+    """The subject of a proof of arrival, as far as it is known without verifying the link.
+
+    Attributes:
+        link: a digest of the request's path and credential.
+        digest, key: those of the `Work`.
+    """
+
+    link: str
+    digest: bytes
+    key: str
+
+    @classmethod
+    def read(cls, request: Request, work: Work) -> _Claim:
+        link = hashlib.sha256(request.path + read_bearer(bearer(request.getHeader)).encode())
+        return cls(link.hexdigest(), hashlib.sha256(work.files).digest(), work.key)
+
+    @property
+    def subject(self) -> str:
+        return f"{self.link} {self.digest.hex()} {self.key}"
+
+
 class Students:
     """Checks a credential's signature at once, and its student in the store."""
 
@@ -101,6 +124,8 @@ class Students:
         self._access = context.access
         self._jobs = context.jobs
         self._clock = context.node.clock
+        self._offload = context.offload
+        self._list_receipt_keys = context.node.node_credentials
         self._arrivals: WeakKeyDictionary[Request, Moment] = WeakKeyDictionary()
         self.first_arrivals = FirstArrivals(self._clock, context.state_directory)
         self.key = b""
@@ -149,6 +174,25 @@ class Students:
             bearer(request.getHeader), address_of(request), "" if is_counted else kind
         )
         return credential
+
+    async def authenticate_work(
+        self, request: Request, kind: str, size: int, parse: Callable[[], Work]
+    ) -> Credential:
+        """`authenticate` for a request that `write` is going to store; `parse` reads its `size` bytes.
+
+        A gateway that has started during an outage can't verify a link. It proves the arrival for whoever
+        sends the same link again, which is verified then.
+        """
+        if not self.key:
+            caller = Caller(checked=self._access.generation, address=address_of(request), is_student=True)
+            self._access.spend_own(caller, READS, *_PRACTICE_RATES[READS])
+            work = await self._offload(request, size, parse)
+            claim = _Claim.read(request, work)
+            first = self._find_first_arrival(request, claim, claim.link)
+            self.first_arrivals.remember(claim.link, claim.digest, first, is_verified=False)
+            with self._give_receipt(request, claim, first):
+                await self.load_key()
+        return self.authenticate(request, kind)
 
     def authenticate_member(self, request: Request) -> CourseCredential:
         """Return the credential of a course's link, and count the request; see `admit`."""
@@ -233,23 +277,18 @@ class Students:
         """
         arrival = self._arrivals[request]
         owner = f"{credential.exercise}.{credential.student}.{credential.generation}.{operation.__name__}"
-        digest = hashlib.sha256(work.files).digest()
-        subject = f"{owner} {digest.hex()} {work.key}"
-        proofs = (
-            self.first_arrivals.find(owner, digest, arrival.unix),
-            read_receipt(self.key, subject, request.getHeader(RECEIPT) or "", arrival.unix),
-        )
-        first = min(filter(None, (arrival.unix, *proofs)))
+        claim = _Claim.read(request, work)
+        first = self._find_first_arrival(request, claim, owner, claim.link)
         is_retry = first < arrival.unix
-        self.first_arrivals.remember(owner, digest, first)
+        self.first_arrivals.remember(owner, claim.digest, first)
 
         def settle(result: object) -> object:
             is_refused = isinstance(result, HttpProblem)
             # A retry may meet another obstacle, such as a conflict, and keeps its time for the next.
             if not (is_retry and is_refused) or _is_forbidden(result):
-                self.first_arrivals.forget(
-                    owner, digest, before=first if replaces_earlier and not is_refused else 0.0
-                )
+                before = first if replaces_earlier and not is_refused else 0.0
+                for name in (owner, claim.link):
+                    self.first_arrivals.forget(name, claim.digest, before=before)
             if is_retry and _is_forbidden(result):  # the exercise may have opened since
                 return self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, arrival))
             return result
@@ -257,11 +296,25 @@ class Students:
         moment = Moment(first, arrival.monotonic - (arrival.unix - first))
         # On the store's result, which also comes if the client has left: leaving must not reserve a time.
         stored = self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, moment))
-        try:
+        with self._give_receipt(request, claim, first):
             return cast(T, await self._receive(stored.addCallback(settle)))
+
+    def _find_first_arrival(self, request: Request, claim: _Claim, *owners: str) -> float:
+        """Return the earliest time that is proved for some work, or else that of the request."""
+        now = self._arrivals[request].unix
+        proofs = [self.first_arrivals.find(owner, claim.digest, now) for owner in owners]
+        if receipt := request.getHeader(RECEIPT):
+            proofs.append(read_receipt(self._list_receipt_keys(), claim.subject, receipt, now))
+        return min(filter(None, (now, *proofs)))
+
+    @contextmanager
+    def _give_receipt(self, request: Request, claim: _Claim, first: float) -> Iterator[None]:
+        """Add a receipt to the 503 of a store that fails."""
+        try:
+            yield
         except Unavailable:
-            if work.key:
-                request.setHeader(RECEIPT, sign_receipt(self.key, subject, first))
+            if claim.key:
+                request.setHeader(RECEIPT, sign_receipt(self._list_receipt_keys()[-1], claim.subject, first))
             raise
 
     async def amend(self, credential: Credential, operation: Operation[AskedT, None], asked: AskedT) -> None:

@@ -156,10 +156,20 @@ def post(world, path, body, credential, headers):
 def replace_gateway(world, directory=None):
     """Leave only the store, and the files in a directory, as after SIGKILL."""
     students = world.service.students
+    students.key = b""
     students.first_arrivals = FirstArrivals(world.gateway.clock, directory)
     students.first_arrivals.start()
 
 
+@pytest.fixture(params=["started before the outage", "started during the outage"])
+def first_gateway(request, world, tmp_path, monkeypatch):
+    monkeypatch.setattr(first_arrivals, "run_in_thread", lambda _reactor, work: execute(work))
+    replace_gateway(world, tmp_path)
+    if "before" in request.param:
+        world.view(world.first)  # reads the key of the links
+
+
+@pytest.mark.usefixtures("first_gateway")
 def test_receipt_covers_only_its_student_files_key_and_time_and_gives_one_attempt(world):
     def retry(receipt, work=WORK, credential=world.first, key="k"):
         replace_gateway(world)
@@ -175,7 +185,25 @@ def test_receipt_covers_only_its_student_files_key_and_time_and_gives_one_attemp
     assert {retry(each) for each in forged} == {403}
     assert {retry(receipt, OTHER), retry(receipt, credential=world.second), retry(receipt, key="l")} == {403}
     assert (retry(receipt), retry(receipt), len(world.view(world.first)["attempts"])) == (202, 202, 1)
-    assert read_receipt(b"", "work", sign_receipt(b"", "work", 1.0), KEPT_S + 2) is None
+    assert read_receipt([""], "work", sign_receipt("", "work", 1.0), KEPT_S + 2) is None
+
+
+def test_receipt_outlasts_a_new_cluster_key():
+    receipt = sign_receipt("old", "work", 1.0)
+    assert [read_receipt(keys, "work", receipt, 2.0) for keys in (["old", "new"], ["new"])] == [1.0, None]
+
+
+def test_invented_links_at_a_starting_gateway_prove_nothing_and_displace_nobody(world, monkeypatch):
+    monkeypatch.setattr(first_arrivals, "OWNERS_MAX", 4)
+    replace_gateway(world)
+    with outage(world):
+        assert submit(world) == 503
+        for suffix in "abcde":
+            _status, receipt = post(world, ATTEMPTS, WORK, world.second + suffix, {"Idempotency-Key": "k"})
+    world.wait(20)
+    headers = {"Idempotency-Key": "k", RECEIPT: receipt}
+    assert [post(world, ATTEMPTS, WORK, world.second + end, headers)[0] for end in ("e", "")] == [401, 403]
+    assert [submit(world, OTHER), submit(world), submit(world)] == [403, 202, 403]
 
 
 def hand_in_draft(link, _folder):
@@ -203,6 +231,7 @@ def hand_in_by_two_commands(link, folder):
     hand_in_by_command(link, folder)
 
 
+@pytest.mark.usefixtures("first_gateway")
 @pytest.mark.parametrize(
     ("hand_in", "is_restart"),
     [
@@ -216,10 +245,8 @@ def test_work_stays_punctual_after_a_restart_and_at_another_gateway(
     """The store fails until the deadline has passed. With the restart, the 503 and its receipt are lost."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(Retry, "pause", lambda *_arguments: 0)
-    monkeypatch.setattr(first_arrivals, "run_in_thread", lambda _reactor, work: execute(work))
     monkeypatch.setattr("cluster.cli.exercises.submit.POLL_S", 0)
     monkeypatch.setattr(StudentClient, "wait", lambda *_arguments, **_options: sys.exit(0))
-    replace_gateway(world, tmp_path)
     began = datetime.fromtimestamp(world.gateway.utc(), UTC)
     failure = ExitStack()
     failure.enter_context(outage(world))
