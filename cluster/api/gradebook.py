@@ -444,6 +444,7 @@ class TeacherLinkAsked(Asked, frozen=True):
     Attributes:
         assistant: the link can't change the course itself: its students, its exercises, or its archiving.
         name: that of the person who gets the link. It is signed, and is the author of each change.
+            The link is then an `Invitation`, which you can revoke.
     """
 
     exercise: Id | UnsetType = UNSET
@@ -459,6 +460,25 @@ class TeacherLink(msgspec.Struct, frozen=True):
     credential: str
     expires: datetime
 
+
+class Invitation(msgspec.Struct, frozen=True):
+    """A teacher's link with a name. One of `exercise` and `course` may be empty."""
+
+    id: str
+    exercise: str
+    course: str
+    name: str
+    expires: datetime
+
+
+class InvitationList(msgspec.Struct, frozen=True):
+    """The invitations that have not expired, and are not revoked."""
+
+    invitations: tuple[Invitation, ...]
+
+
+INVITATIONS_MAX = 1000
+"""Valid invitations of one tenant."""
 
 OFFERED_MAX = 200
 """Exercises of one offer."""

@@ -502,6 +502,25 @@ READER = b"""public class Sum { public static void main(String[] args) throws Ex
     System.out.print(System.in.read()); } }"""
 
 
+def test_a_data_file_of_the_folder_is_given_to_students_and_taken_back(browser, url, tmp_path):
+    files = read_template("output") | {"a.csv": b"a", "data/b[1].csv": b"b", "maps/c.txt": b"c"}
+    files["assignment.yml"] += b"show: [maps]\n"
+    page = open_zip(browser, url, tmp_path, files)
+    page.select("Other files")
+    box = page.get("#give-file input")
+    page.click("c.txt")
+    assert (box.get_property("checked"), box.is_enabled()) == (True, False)
+    for name, was_given in (("a.csv", False), ("b[1].csv", False), ("a.csv", True)):
+        page.click(name)
+        assert box.get_property("checked") == was_given
+        box.click()
+        assert "Ready to publish" in page.check()
+        assert page.text("[role=tab][aria-selected=true]") == name
+    given = page.text("#public-files")
+    assert [name in given for name in ("a.csv", "b[1].csv", "c.txt")] == [False, True, True]
+    assert page.violations() == []
+
+
 @pytest.mark.lengthy
 def test_tables_in_windows_1252_are_read_and_rows_show_the_outputs_in_force(browser, url, tmp_path):
     files = read_template("output") | {"solution/Sum.java": READER, "a.csv": "Jörg".encode("cp1252")}

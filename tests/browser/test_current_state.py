@@ -163,11 +163,39 @@ def test_a_teacher_revokes_a_link_archives_a_course_and_deletes_an_exercise(brow
     assert group.exercise not in {each.id for each in group.client.exercises.list()}
 
 
+def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, url):
+    group = Class.create(url, deadline=in_year(2098))
+    links = [group.client.courses.open(group.course, name=name) for name in ("Eva", "Ivo")]
+    page = AuthorPage.start(browser, url, cluster.token)
+    page.script(
+        "[...root.querySelectorAll('#course-list b')].find(b => b.textContent == arguments[0]).click()",
+        group.name,
+    )
+    page.click("Invite")
+    page.get("[aria-label='Revoke the link of Eva']").click()
+    page.wait_for("#invitations", "Eva: revoked")
+    assert page.violations() == []
+    page.click("Cancel")
+    for link, selector, text in zip(links, (".state", "#expiry"), ("No access", "Link of Ivo"), strict=True):
+        with page.follow():
+            browser.get(f"{url}teach#{link.credential}")
+            View(browser).wait_for(selector, text)
+
+    page.click("Copy…")
+    page.fill(name=f"After {group.name}", days="365")
+    page.wait_for("#preview", "has no opening time")
+    assert page.violations() == []
+    page.click("Save anyway")
+    page.wait_for("#rates", "0 of 0 graded")
+    (copy,) = (each for each in group.client.courses.list() if each.name == f"After {group.name}")
+    assert [each.rules.deadline for each in group.client.courses.table(copy.id).exercises] == [in_year(2099)]
+
+
 def test_the_gateways_messages_name_a_button_for_each_command_that_has_one(page):
     folders = (Path(exercise_server.__file__).parent, Path(scoring.__file__).parent)
     sources = "".join(file.read_text() for folder in folders for file in folder.rglob("*.py"))
     code = re.sub(r'(?s)""".*?"""', "", sources)
-    commands = sorted({*re.findall(r"`(?:javacluster )?((?:courses|exercises) \w+)", code)})
+    commands = sorted({*re.findall(r"(?:`|javacluster )((?:courses|exercises) \w+)", code)})
     script = "return import('/pages/wording.js').then(({reword}) => arguments[0].map(reword))"
     texts = page.script(script, [f"`javacluster {each} NAME`" for each in commands])
-    assert [each for each in texts if "`" in each] == ["`javacluster courses copy NAME`"]
+    assert [each for each in texts if "`" in each] == []

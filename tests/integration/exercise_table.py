@@ -93,6 +93,7 @@ _OF_ANN = [
     Row(f"{COURSE}/exercises", (*PATCH, *JSON, *data(REMOVAL)), 200, (), '"description"'),
     Row("/v1/courses/{spare_course}", DELETE, 200),
     Row(LINKS, (*JSON, *data('{"exercise": "{exercise}"}')), 200, (), '"credential":"teacher.'),
+    Row(f"{LINKS}/{{invitation}}", DELETE, 200, (), '"name":"Eva"'),
     Row("/v1/teacher/offers", (*JSON, *data('{"exercises": ["{exercise}"]}')), 200, (), '"code":"offer.'),
 ]
 FOLDER = {"name": "authored", "files": {"1.in": "1", "1.out": "2"}}
@@ -193,6 +194,8 @@ EXERCISES = [
         )
     ),
     Row(LINKS, (*present("teacher"), *JSON, *data("{}")), 401, (PROBLEM,)),
+    Row(LINKS, present("teacher"), 401, (PROBLEM,)),
+    Row(LINKS, AS_ANN, 200, (), '"invitations"'),
     Row("/v1/student/course", present("member"), 200, (), '"student":"m1"'),
     Row("/v1/student/course", AS_STUDENT, 401, (PROBLEM,)),
     Row(f"{COURSE}/copies", put(COPY), 409, (PROBLEM,)),

@@ -168,7 +168,9 @@ def places(cluster: Live) -> dict[str, str]:
     course, spare_course = (post("/v1/courses", {"name": name})["id"] for name in ("cs1", "spare"))
     post(f"/v1/exercises/{first.id}/courses/{course}", {}, "PATCH")
     members = post(f"/v1/courses/{course}/students", {"students": [{"id": "m1"}, {"id": "m2"}]})["students"]
+    post("/v1/teacher/links", {"course": course, "name": "Eva"})
     return {
+        "invitation": json.loads(curl(cluster, "/v1/teacher/links", *AS_ANN).body)["invitations"][0]["id"],
         **{"course": course, "spare_course": spare_course},
         **{"member": members[0]["credential"], "revoked_member": str(members[1]["number"])},
         "teacher": post("/v1/teacher/links", {"course": course})["credential"],

@@ -608,6 +608,11 @@ def use_gradebook(route, client):
     client.send("POST", locate(f"{EXERCISE}/regrade"), b"")
     scope = {"course": places["<course>"]}
     link = json.loads(post(client, "/v1/teacher/links", scope)[1])["credential"]
+    if "/links" in route:
+        post(client, "/v1/teacher/links", scope | {"name": "é" * 200})
+        places["<invitation>"] = json.loads(client.send("GET", "/v1/teacher/links")[1])["invitations"][0][
+            "id"
+        ]
     method, _space, target = route.partition(" ")
     places["<student>"] = str(member["number"]) if COURSE in target else own["credential"].split(".")[1]
     body = {
@@ -646,6 +651,7 @@ for _route in (
     *("POST /v1/courses", "GET /v1/courses", f"GET {COURSE}", f"DELETE {COURSE}"),
     *(f"POST {COURSE}/students", f"DELETE {COURSE}/students/<student>"),
     *("POST /v1/teacher/links", "POST /v1/teacher/offers", "GET /v1/teacher", "GET /v1/student/course"),
+    *("GET /v1/teacher/links", "DELETE /v1/teacher/links/<invitation>"),
     f"PATCH {COURSE}",
     f"POST {COURSE}/copies",
     f"PATCH {COURSE}/students",

@@ -14,6 +14,7 @@ import pytest
 
 from cluster.api.authoring import Folder
 from cluster.api.exercises import AttemptSummary, Rules, SubmittedFiles
+from cluster.api.gradebook import Invitation
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestArrived
@@ -25,7 +26,7 @@ from cluster.teaching.exercise_server.service.credentials import (
     TeacherCredential,
 )
 from cluster.teaching.exercise_server.service.sessions import TRIAL
-from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises
+from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, invitations
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from cluster.teaching.scoring.published.version import encode_version
 from cluster.wire.jobs import JobResult, Verdict
@@ -52,6 +53,7 @@ VARIABLES = {
     "<student>": "1",
     "<number>": "1",
     "<draft>": "d",
+    "<invitation>": "a" * 32,
     "<attachment>": PLAN_ID,
 }
 TOKENS = {
@@ -136,6 +138,8 @@ ROUTES = {
     ("GET", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401),
     ("POST", f"{ONE}/students/<student>/draft/punctual"): Row(200, 404, 401, {"revision": "a"}),
     ("POST", "/v1/teacher/links"): Row(200, 404, 401, {"exercise": EXERCISE}),
+    ("GET", "/v1/teacher/links"): Row(200, 200, 401),
+    ("DELETE", "/v1/teacher/links/<invitation>"): Row(200, 404, 401),
     ("POST", "/v1/teacher/offers"): Row(200, 404, 401, {"exercises": [EXERCISE]}),
     ("GET", f"{ONE}/files"): Row(200, 404, 401),
     ("POST", f"{ONE}/trials"): Row(200, 404, 401),
@@ -278,6 +282,9 @@ def add_exercises(gateway, tenant="ann"):
             course = courses.find(execute, name)
             courses.offer(execute, course, EXERCISE)
             courses.enrol(store.engine, course, [person], {})
+        invitations.add(
+            execute, Invitation("a" * 32, "", COURSE, SECRET, datetime.fromtimestamp(NEVER, UTC)), 0
+        )
         exercises.enrol(store.engine, second, [("s1", "")])
         for table in ("students", "members"):
             execute(f"UPDATE {table} SET generation = 0")

@@ -79,7 +79,10 @@ function preselect(view, isRequested) {
   const { state } = view;
   const [first] = cm.currentCompletions(state);
   if (!first || cm.selectedCompletion(state)) return;
-  if (isRequested || (TEMPLATES.includes(first) && first.label === readWord(state, state.selection.main.head)))
+  if (
+    isRequested ||
+    (TEMPLATES.includes(first) && first.label === readWord(state, state.selection.main.head))
+  )
     view.dispatch({ effects: cm.setSelectedCompletion(0) });
 }
 

@@ -171,6 +171,10 @@ TABLES = {
         saved REAL NOT NULL, size INTEGER NOT NULL, data BLOB NOT NULL""",
         "PRIMARY KEY (tenant, id)",
     ),
+    "invitations": Table(
+        """id TEXT PRIMARY KEY, exercise TEXT REFERENCES exercises ON DELETE CASCADE,
+        course TEXT REFERENCES courses ON DELETE CASCADE, name TEXT NOT NULL, expires INTEGER NOT NULL"""
+    ),
 }
 """A table follows those that it refers to. The seals of backups depend on this order (`checksums`).
 
@@ -202,4 +206,5 @@ TABLES = {
   student's deadline has replaced.
 * `regrades`: new results that are not applied yet. `due` and `tries` are as in `attempts`.
 * `folder_drafts`: teachers' unpublished work. It refers to no exercise, so that it outlasts a deleted one.
+* `invitations`: the teachers' links with a name. Deleting a row revokes its link.
 """

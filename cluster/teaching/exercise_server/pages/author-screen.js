@@ -11,11 +11,11 @@ import { FolderPoints } from "./folder-points.js";
 import { Conflict, FolderPublisher } from "./folder-publisher.js";
 import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
-import { bytesOf, isSource } from "./project.js";
+import { baseName, bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
 import { drawStatement } from "./statement.js";
 import { GatewayError } from "./student.js";
-import { escapePattern, findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
+import { escapePattern, findEmptyCall, listRows, matches, setNames, TestRows } from "./test-rows.js";
 import { count } from "./text.js";
 import { FieldRefusal } from "./token-gateway.js";
 
@@ -93,6 +93,8 @@ export class AuthorScreen {
   });
   #hiddenField = el("label", { id: "hidden-tests" }, "Hidden tests", this.#hiddenTests);
   #toSolution = button({ id: "use-as-solution" }, () => this.#code.useAsSolution(), "Use as the solution");
+  #isGiven = el("input", { type: "checkbox" });
+  #givenField = el("label", { id: "give-file" }, this.#isGiven, "Give this file to students");
   #sideTabs = el("nav", { class: "parts", "aria-label": "Preview and check" });
   #preview = el("div", {
     id: "statement-preview",
@@ -139,7 +141,14 @@ export class AuthorScreen {
       this.#tabs.append(button({ name: tab }, () => this.#select(tab), TABS[tab][0]));
     for (const [name, label] of Object.entries({ preview: "Preview", report: "Result of the check" }))
       this.#sideTabs.append(button({ name }, () => this.#update({ side: name }), label));
-    const hint = el("div", { id: "part-hint" }, this.#hint, this.#toSolution, this.#hiddenField);
+    const hint = el(
+      "div",
+      { id: "part-hint" },
+      this.#hint,
+      this.#toSolution,
+      this.#hiddenField,
+      this.#givenField,
+    );
     const editors = [this.#markdown, this.#rows.element, this.#points.element, this.#code.element];
     const panes = el(
       "div",
@@ -182,6 +191,8 @@ export class AuthorScreen {
       this.#previewTimer = setTimeout(preview, PREVIEW_DELAY_MS);
     };
     draft.addEventListener("change", () => this.#render());
+    this.#code.element.addEventListener("file", () => this.#renderGiven());
+    this.#isGiven.addEventListener("change", () => this.#give([this.#code.active], this.#isGiven.checked));
     this.#title.addEventListener("input", () => {
       draft.setTitle(this.#title.value.trim());
       schedulePreview();
@@ -236,6 +247,7 @@ export class AuthorScreen {
     this.#hiddenField.hidden = tab !== "junit" && tab !== "rows";
     const hasSources = (tab === "starter" || tab === "other") && draft.list(tab).some(isSource);
     this.#toSolution.hidden = !hasSources;
+    this.#renderGiven();
 
     markTab(this.#sideTabs, side);
     this.#preview.hidden = side !== "preview";
@@ -246,6 +258,29 @@ export class AuthorScreen {
     if (draft.key !== this.#drawn.key && history.state?.edit === this.#drawn.key)
       history.replaceState({ ...history.state, edit: draft.key }, "");
     this.#drawn = { key: draft.key, check };
+  }
+
+  /** A pattern of `show` matches a path, a folder above it, or a name. Only YAML can change such a pattern. */
+  #renderGiven() {
+    const path = this.#code.active;
+    const parts = path.split("/");
+    const names = [...parts.map((_, at) => parts.slice(0, at + 1).join("/")), baseName(path)];
+    const patterns = this.#draft
+      .listNames("show")
+      .filter((each) => names.some((name) => matches(each, name)));
+    this.#givenField.hidden =
+      this.#view.tab !== "other" || ["", this.#draft.state.settingsFile].includes(path);
+    this.#isGiven.checked = patterns.length > 0;
+    this.#isGiven.disabled = patterns.some((each) => each !== escapePattern(path));
+    this.#givenField.title = this.#isGiven.disabled ? `assignment.yml has show: ${patterns.join(", ")}` : "";
+  }
+
+  /** @type {(paths: string[], isGiven: boolean) => void} */
+  #give(paths, isGiven) {
+    const patterns = paths.map(escapePattern);
+    const others = this.#draft.listNames("show").filter((each) => !patterns.includes(each));
+    setNames(this.#draft, "show", isGiven ? [...others, ...patterns] : others);
+    this.#writeSettings().catch((error) => this.#showError(error));
   }
 
   /** @param {Check} check */
@@ -326,6 +361,7 @@ export class AuthorScreen {
     if (tab === "rows") this.#rows.show();
     else if (tab === "points") this.#points.show(tests);
     else if (tab !== "statement") this.#code.show(tab);
+    this.#renderGiven();
   }
 
   /** Each request takes one of the gateway's few readers, so they are sent one at a time. */
@@ -498,11 +534,7 @@ export class AuthorScreen {
       await this.#drawPreview();
       const names = files.map(({ name }) => name);
       const text = `Added to the other files: ${names.join(", ")}. ${describeConverted(this.#draft.converted)}`;
-      const show = () => {
-        this.#draft.set("show", [...this.#draft.listNames("show"), ...names.map(escapePattern)]);
-        this.#writeSettings().catch((error) => this.#showError(error));
-      };
-      this.#notice.show(text, { action: ["Give to students", show] });
+      this.#notice.show(text, { action: ["Give to students", () => this.#give(names, true)] });
     };
     input.addEventListener("change", () => add().catch((error) => this.#showError(error)));
     input.click();

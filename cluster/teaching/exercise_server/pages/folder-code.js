@@ -26,6 +26,7 @@ function findFolder(files) {
   return folder;
 }
 
+/** Its element dispatches `file` when another file is opened. */
 export class FolderCode {
   element = el("div", { id: "folder-code" });
   #page;
@@ -54,6 +55,11 @@ export class FolderCode {
     this.element.append(this.#empty);
   }
 
+  /** The path of the open file; empty if there is none. */
+  get active() {
+    return this.#empty.hidden ? this.#folder + this.#workspace?.project.active : "";
+  }
+
   /** Finish the editing: a file's name follows its class only after a delay. */
   leave() {
     if (this.#isEdited) this.#workspace?.updateNames();
@@ -64,6 +70,8 @@ export class FolderCode {
    * @param {Part} part */
   show(part) {
     this.leave();
+    const active =
+      part !== "other" ? "" : (this.#part === part && this.active) || this.#draft.state.settingsFile;
     this.#part = part;
     const own = this.#listOwn();
     this.#empty.hidden = own.length > 0;
@@ -82,7 +90,6 @@ export class FolderCode {
       ...file,
       name: file.name.slice(this.#folder.length),
     }));
-    const active = part === "other" ? this.#draft.state.settingsFile : "";
     const project = { files: [...files, ...this.#listHidden(own)], active, args: "", stdin: "", java: "" };
     this.#isLoading = true;
     this.#workspace ??= this.#createWorkspace(project);
@@ -151,7 +158,10 @@ export class FolderCode {
       this.#isEdited = !this.#isLoading;
       store();
     });
-    workspace.addEventListener("select", store);
+    workspace.addEventListener("select", () => {
+      store();
+      this.element.dispatchEvent(new Event("file"));
+    });
     return workspace;
   }
 

@@ -1,12 +1,29 @@
-// The dialog that makes a link to the teacher's page for a colleague or an assistant.
+// The dialog that makes or revokes a link to the teacher's page for a colleague or an assistant.
 
-import { el } from "./dom.js";
+import { button, el } from "./dom.js";
 import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
 import { choiceField } from "./forms.js";
-import { formatDate } from "./grade-notes.js";
+import { formatDate, formatError } from "./grade-notes.js";
 import { drawLinkField, linkTeacher, warnOfLoopback } from "./student-links.js";
 
 const HOUR_S = 3600;
+
+/** @type {(gateway: TeacherGateway, invitation: Invitation) => HTMLElement} */
+function drawInvitation(gateway, { id, name, course, exercise, expires }) {
+  const place = course ? (exercise ? "one exercise of the course" : "the course") : "all courses";
+  const state = el("span", { role: "status" }, `${name}: ${place}, until ${formatDate(expires, false)}`);
+  const revoke = async () => {
+    try {
+      await gateway.call("DELETE", `v1/teacher/links/${id}`);
+      state.textContent = `${name}: revoked`;
+      action.disabled = true;
+    } catch (error) {
+      state.textContent = `${name}: ${formatError(error)}`;
+    }
+  };
+  const action = button({ "aria-label": `Revoke the link of ${name}` }, revoke, "Revoke");
+  return el("li", {}, state, action);
+}
 
 /** `subject` is the exercise or the course, for its title and its public address.
  * @type {(page: TeacherPage, place: Place, subject: {name: string, public_url?: string}) => Promise<void>} */
@@ -20,15 +37,19 @@ export async function invite({ root, gateway }, { exercise, course }, subject) {
     [12 * HOUR_S, "12 hours"],
     [7 * 24 * HOUR_S, "7 days"],
   ]);
+  const invited = el("ul", { id: "invitations" });
+  /** @param {InvitationList} list */
+  const showInvited = ({ invitations }) => {
+    const here = invitations.filter((one) => (course && one.course === course) || one.exercise === exercise);
+    invited.append(...here.map((one) => drawInvitation(gateway, one)));
+  };
   const content = [
-    el(
-      "p",
-      {},
-      "Whoever has the link can change grades, and read code and sealed results. It can't be revoked.",
-    ),
+    el("p", {}, "Whoever has the link can change grades, and read code and sealed results."),
     labelField("name", "Name", name, "Each change that is made with the link gets this name."),
     ...[role, validity].map((field) => labelField(field.name, field.label, field.control)),
+    invited,
   ];
+  gateway.call("GET", "v1/teacher/links").then(showInvited, (error) => invited.before(formatError(error)));
   /** @type {() => Promise<TeacherLink>} */
   const send = () =>
     gateway.call("POST", "v1/teacher/links", {

@@ -9,6 +9,7 @@ import { FolderChoiceScreen } from "./folder-choice.js";
 import { FolderDraft, NEW } from "./folder-draft.js";
 import { deleteSaved, isExerciseKey, listSaved } from "./folder-saver.js";
 import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
+import { editFields, lineField, numberField } from "./forms.js";
 import { formatError } from "./grade-notes.js";
 import { exercisePath } from "./link-gateway.js";
 import { showOffer } from "./offer.js";
@@ -208,6 +209,25 @@ export class Owner {
     if (!course.archived && !course.students && !course.exercises) return course;
     const kind = course.archived ? "an archived course" : "a course";
     throw new Error(`you have ${kind} “${course.name}” already: choose another name`);
+  }
+
+  /** @param {NamedCourse} course */
+  async copyCourse(course) {
+    const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+    /** @type {(fields: object) => Promise<CourseCopy>} */
+    const copy = (fields) => this.gateway.call("POST", `v1/courses/${course.id}/copies`, { ...fields, zone });
+    const name = lineField("name", "Name of the copy", "", 200);
+    name.control.required = true;
+    const days = { min: 0, max: 3660, required: true };
+    const copied = await editFields(this.page.root, {
+      title: `Copy ${course.name}`,
+      text: "The new course gets the exercises and their rules, but no students.",
+      fields: [name],
+      notes: [numberField("days", "Days later", 182, days, "All times move. 182 or 364 keeps the weekdays")],
+      preview: async (fields) => ({ ...(await copy({ ...fields, dry_run: true })), changed_grades: [] }),
+      save: copy,
+    });
+    if (copied) this.page.go({ scope: copied.course.id });
   }
 
   /** @param {NamedCourse} course */

@@ -104,16 +104,18 @@ export class TermScreen {
     if (!owner) return [];
     const ids = term.exercises.map(({ id }) => id);
     const invitation = button({}, () => invite(this.#page, { course: course.id }, course), "Invite");
-    if (course.platform)
-      return [ids.length ? button({}, () => owner.offer(ids), "Offer to another course") : "", invitation];
+    const copy = button({}, () => owner.copyCourse(course), "Copy…");
+    const offer = ids.length ? button({}, () => owner.offer(ids), "Offer to another course") : "";
+    if (course.platform) return [offer, invitation, copy];
     const links = students.length ? button({}, () => owner.showClassLinks(course), "Students' links") : "";
-    if (course.archived) return [links, invitation];
+    if (course.archived) return [links, invitation, copy];
     return [
       owner.limits ? button({ class: "primary" }, () => owner.createExercise(), "New exercise") : "",
       button({}, () => owner.addExercise(term), "Add an exercise"),
       button({}, () => owner.addStudents(course), "Add students"),
       links,
       invitation,
+      copy,
     ];
   }
 

@@ -30,9 +30,9 @@ export function findEmptyCall(draft) {
 /** @param {string} name */
 export const escapePattern = (name) => name.replace(/[*?[]/g, "[$&]");
 
-/** Whether a pattern of `hidden` names a test, as with Python's `fnmatch`.
+/** Whether a pattern names a test or a file, as with Python's `fnmatch`.
  * @type {(pattern: string, name: string) => boolean} */
-function matches(pattern, name) {
+export function matches(pattern, name) {
   /** @type {(token: string, negation?: string, set?: string) => string} */
   const translate = (token, negation, set) =>
     set

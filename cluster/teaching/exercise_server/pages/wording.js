@@ -8,12 +8,14 @@ const COMMAND = /(\brun )?`(?:javacluster )?(\w+ \w+)[^`]*`(?:, or use \w+ on th
 /** What replaces each command. One that is missing here has no button. */
 const BUTTONS = new Map([
   ["courses adopt", "“Adopt” on the course's page"],
+  ["courses copy", "“Copy…” on the old course's page"],
   ["courses erase", "“Class”, “Erase a student” on its page"],
   ["courses links", "“Add students”"],
   ["courses readmit", "“Class”, “Readmit a student”"],
   ["courses unarchive", "“Unarchive” on the course's page"],
   ["exercises open", "“Invite”, which needs a token"],
   ["exercises regrade", "“Regrade”"],
+  ["exercises release", "“Release”"],
 ]);
 
 /** @param {string} message */

@@ -18,7 +18,7 @@ TEACHERS = Audience({**TOKENS.schemes, **TEACHER_LINKS_ONLY.schemes})
 _ID = {"type": "string", "pattern": f"^[0-9a-f]{{{ID_DIGITS}}}$"}
 
 VARIABLES = {
-    **dict.fromkeys(("exercise", "course"), _ID),
+    **dict.fromkeys(("exercise", "course", "invitation"), _ID),
     **{name: {"type": "integer", "minimum": 1} for name in ("student", "number")},
     "attachment": {"type": "string", "pattern": "^[0-9a-f]{64}$"},
     "draft": {"type": "string", "pattern": f"^{FOLDER_DRAFT_ID}$"},

@@ -1,4 +1,4 @@
-"""The endpoints below `/v1/teacher`, which give out links and offers, and say what a link opens."""
+"""The endpoints below `/v1/teacher`, which manage links and offers, and say what a link opens."""
 
 from __future__ import annotations
 
@@ -12,9 +12,12 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import ID_DIGITS
 from cluster.api.gradebook import (
+    INVITATIONS_MAX,
     OFFERS,
     TEACHER,
     TEACHER_LINKS,
+    Invitation,
+    InvitationList,
     Offer,
     OfferAsked,
     TeacherLink,
@@ -31,7 +34,7 @@ from cluster.teaching.exercise_server.service.credentials import OfferCredential
 from cluster.teaching.exercise_server.service.documents import read_course
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import Teachers
-from cluster.teaching.exercise_server.store import courses
+from cluster.teaching.exercise_server.store import courses, invitations
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 
 OFFER_S = 30 * 24 * 3600
@@ -50,18 +53,49 @@ class LinkRoutes:
     async def create(self, request: Request) -> Reply:
         """Get a link to the teacher's page."""
         teacher, asked = await self._teachers.read(request, TeacherLinkAsked)
-        exercise = asked.exercise or ""
-        course = asked.course or ""
-        if exercise:
-            await self._teachers.on_exercise(teacher, exercise, lambda _scope: None, course, is_reading=True)
-        elif course:
-            await self._teachers.on_course(teacher, course, lambda _engine, _course: None)
-        else:
+        exercise, course, name = asked.exercise or "", asked.course or "", asked.name or ""
+        if not exercise and not course:
             raise invalid("$.exercise", "name an exercise, a course, or both")
-        link = TeacherCredential(
-            exercise, course, int(self._jobs.now()) + asked.valid_s, bool(asked.assistant), asked.name or ""
+        expires = int(self._jobs.now()) + asked.valid_s
+        new = Invitation(name and _draw_id(), exercise, course, name, datetime.fromtimestamp(expires, UTC))
+
+        def admit(engine: Engine, now: float) -> None:
+            if exercise:
+                self._teachers.find_scope(engine, teacher, exercise, course, now)
+            else:
+                self._teachers.find_course(engine, teacher, course)
+            if name:
+                if len(invitations.list_all(engine.execute, teacher.tenant, now)) >= INVITATIONS_MAX:
+                    text = f"you have {INVITATIONS_MAX} valid invitations: revoke one"
+                    raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+                invitations.add(engine.execute, new, now)
+
+        await self._teachers.transact(admit, Lane.EXERCISES if name else Lane.REPORTS)
+        link = TeacherCredential(exercise, course, expires, bool(asked.assistant), name, new.id)
+        return line_reply(TeacherLink(self._students.sign(link), new.expires))
+
+    @route("GET", TEACHER_LINKS, "listInvitations", InvitationList)
+    async def list_invitations(self, request: Request) -> Reply:
+        """List your links that have a name."""
+        tenant = self._teachers.authenticate(request).tenant
+        found = await self._teachers.transact(
+            lambda engine, now: invitations.list_all(engine.execute, tenant, now), Lane.REPORTS
         )
-        return line_reply(TeacherLink(self._students.sign(link), datetime.fromtimestamp(link.expires, UTC)))
+        return line_reply(InvitationList(found))
+
+    @route("DELETE", f"{TEACHER_LINKS}/<invitation>", "revokeInvitation", Invitation)
+    async def revoke(self, request: Request, invitation: str) -> Reply:
+        """Revoke a link that has a name."""
+        tenant = self._teachers.authenticate(request).tenant
+
+        def delete(engine: Engine, now: float) -> Invitation:
+            for each in invitations.list_all(engine.execute, tenant, now):
+                if each.id == invitation:
+                    invitations.delete(engine.execute, invitation)
+                    return each
+            raise HttpProblem(HTTPStatus.NOT_FOUND, "this invitation has expired, or is revoked already")
+
+        return line_reply(await self._teachers.transact(delete))
 
     @route("POST", OFFERS, "createOffer", Offer, OfferAsked, errors=(404,))
     async def offer(self, request: Request) -> Reply:
@@ -77,7 +111,7 @@ class LinkRoutes:
                 self._teachers.find_exercise(engine, teacher, each)
 
         await self._teachers.transact(check, Lane.REPORTS)
-        code = OfferCredential(offered, secrets.token_hex(ID_DIGITS // 2), int(self._jobs.now()) + OFFER_S)
+        code = OfferCredential(offered, _draw_id(), int(self._jobs.now()) + OFFER_S)
         return line_reply(Offer(self._students.sign(code), datetime.fromtimestamp(code.expires, UTC)))
 
     @route("GET", TEACHER, "getTeacherView", TeacherView, to=TEACHER_LINKS_ONLY)
@@ -111,3 +145,7 @@ class LinkRoutes:
             if problem.status == HTTPStatus.NOT_FOUND:  # its exercise or course is gone
                 raise self._teachers.refuse_link() from problem
             raise
+
+
+def _draw_id() -> str:
+    return secrets.token_hex(ID_DIGITS // 2)

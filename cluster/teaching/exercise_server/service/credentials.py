@@ -25,7 +25,8 @@ _STUDENT_FORM = re.compile(
     rf"({_ID})\.([0-9]{{1,18}})\.([0-9]{{1,9}})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII
 )
 _TEACHER_FORM = re.compile(
-    rf"teacher\.({_ID}|)\.({_ID}|)\.([0-9]{{1,12}})(?:\.([\w-]{{2,1100}}))?\.[\w-]{{32}}", re.ASCII
+    rf"teacher\.({_ID}|)\.({_ID}|)\.([0-9]{{1,12}})(?:\.([\w-]{{2,1100}})(?:\.({_ID}))?)?\.[\w-]{{32}}",
+    re.ASCII,
 )
 _OFFER_FORM = re.compile(rf"offer\.((?:{_ID}\.)+)({_ID})\.([0-9]{{1,12}})\.[\w-]{{32}}", re.ASCII)
 
@@ -87,6 +88,7 @@ class TeacherCredential:
         expires: Unix time.
         is_assistant: it can't change the course itself.
         name: that of its holder; empty if it is not known.
+        invitation: the id that the store must have; empty for a link that can't be revoked. It needs a name.
     """
 
     exercise: str
@@ -94,14 +96,14 @@ class TeacherCredential:
     expires: int
     is_assistant: bool = False
     name: str = ""
+    invitation: str = ""
 
     def sign(self, key: bytes) -> str:
         """Return the text that a teacher holds."""
         kind = "assistant" if self.is_assistant else "teacher"
         name = base64.urlsafe_b64encode(self.name.encode(errors="replace")).decode().rstrip("=")
-        return _sign(
-            key, kind, f"{TEACHER_PREFIX}{self.exercise}.{self.course}.{self.expires}{name and '.'}{name}"
-        )
+        fields = self.exercise, self.course, str(self.expires), *filter(None, (name, self.invitation))
+        return _sign(key, kind, TEACHER_PREFIX + ".".join(fields))
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> TeacherCredential | None:
@@ -112,7 +114,9 @@ class TeacherCredential:
             name = base64.urlsafe_b64decode(f"{found[4] or ''}==").decode()
         except ValueError:
             return None
-        candidates = (cls(found[1], found[2], int(found[3]), each, name) for each in (False, True))
+        candidates = (
+            cls(found[1], found[2], int(found[3]), each, name, found[5] or "") for each in (False, True)
+        )
         return next((each for each in candidates if hmac.compare_digest(each.sign(key), text)), None)
 
 

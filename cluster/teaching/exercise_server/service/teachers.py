@@ -38,7 +38,7 @@ from cluster.teaching.exercise_server.service.documents import describe_exercise
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades, record_stale
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts, resolve_version
 from cluster.teaching.exercise_server.service.students import Students
-from cluster.teaching.exercise_server.store import courses, exercises, standings
+from cluster.teaching.exercise_server.store import courses, exercises, invitations, standings
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import (
@@ -336,7 +336,7 @@ class Teachers:
         record = exercises.find(engine.execute, exercise) if _ID.fullmatch(exercise) else None
         if (
             not record
-            or not self._owns(teacher, record.tenant)
+            or not self._owns(engine, teacher, record.tenant)
             or (link and link.exercise not in {"", exercise})
         ):
             raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such exercise")
@@ -350,7 +350,11 @@ class Teachers:
         """
         link = teacher.link
         record = courses.find(engine.execute, course) if _ID.fullmatch(course) else None
-        if not record or not self._owns(teacher, record.tenant) or (link and link.course not in {"", course}):
+        if (
+            not record
+            or not self._owns(engine, teacher, record.tenant)
+            or (link and link.course not in {"", course})
+        ):
             raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such course")
         return record
 
@@ -370,8 +374,15 @@ class Teachers:
                 raise HttpProblem(HTTPStatus.NOT_FOUND, "the course has no such exercise")
         return Scope(engine, teacher, record, offering, now)
 
-    def _owns(self, teacher: Teacher, tenant: str) -> bool:
-        """A link names its exercise or course, and lasts only while their tenant has a token."""
+    def _owns(self, engine: Engine, teacher: Teacher, tenant: str) -> bool:
+        """A link names its exercise or course, and lasts only while their tenant has a token.
+
+        Raises:
+            HttpProblem: 401, the link is a revoked invitation.
+        """
+        invitation = teacher.link and teacher.link.invitation
+        if invitation and not invitations.exists(engine.execute, invitation):
+            raise self.refuse_link()
         return self._access.has_tenant(tenant) if teacher.link else tenant == teacher.tenant
 
     async def _run_with_current_grades(

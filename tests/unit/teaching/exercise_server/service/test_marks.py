@@ -195,3 +195,33 @@ def test_erasing_a_student_erases_their_marks(world):
     world.ask("PATCH", "/students", {"erase": ["s1"]})
     assert world.ask("GET", "/comments")["comments"] == []
     assert world.query("SELECT id FROM students WHERE adjustments IS NOT NULL") == []
+
+
+def list_invited(world):
+    return {each["name"]: each["id"] for each in world.ask("GET", "/v1/teacher/links")["invitations"]}
+
+
+def test_a_revoked_invitation_opens_nothing_and_the_other_links_stay(world):
+    course = world.ask("POST", "/v1/courses", {"name": "Fall"})["id"]
+    of_course = world.ask("POST", "/v1/teacher/links", {"course": course, "name": "Max"})["credential"]
+    eva, ivo = open_link(world, "Eva"), open_link(world, "Ivo")
+    for name in ("Eva", "Max"):
+        world.ask("DELETE", f"/v1/teacher/links/{list_invited(world)[name]}")
+    again = open_link(world, "Eva")
+    without_id = eva.split(".")[:5] + eva.split(".")[6:]
+    links = eva, of_course, ".".join(without_id), ivo, again
+    assert [world.call("GET", "/v1/teacher", link)[0] for link in links] == [401, 401, 401, 200, 200]
+    assert world.call("PATCH", f"/v1/exercises/{world.id}", eva, {"closed": True})[0] == 401
+    assert world.call("GET", f"/v1/courses/{course}", of_course)[0] == 401
+    assert list(list_invited(world)) == ["Eva", "Ivo"]
+
+
+def test_invitations_are_limited_and_end_with_their_time_or_their_exercise(world, monkeypatch):
+    monkeypatch.setattr("cluster.teaching.exercise_server.routes.link_routes.INVITATIONS_MAX", 1)
+    open_link(world, "Eva", valid_s=5)
+    assert world.call("POST", "/v1/teacher/links", "ann", {"exercise": world.id, "name": "Ivo"})[0] == 413
+    world.wait(7)
+    open_link(world, "Ivo")
+    assert (list(list_invited(world)), world.query("SELECT name FROM invitations")) == (["Ivo"], [("Ivo",)])
+    world.ask("DELETE", f"/v1/exercises/{world.id}")
+    assert world.query("SELECT name FROM invitations") == []
