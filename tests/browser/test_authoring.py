@@ -385,6 +385,7 @@ def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, t
         True,
         ["bank/Twice.java "],
     )
+    assert [text in page.text("#check-report") for text in ("“Release” gives", "cpu_s")] == [True, False]
     page.publish(name)
     exercise = Client(url.rstrip("/")).exercises.find(name)
     assert (exercise.points_max, exercise.manual) == (10.5, {"Design": 4})

@@ -195,7 +195,10 @@ def test_the_gateways_messages_name_a_button_for_each_command_that_has_one(page)
     folders = (Path(exercise_server.__file__).parent, Path(scoring.__file__).parent)
     sources = "".join(file.read_text() for folder in folders for file in folder.rglob("*.py"))
     code = re.sub(r'(?s)""".*?"""', "", sources)
-    commands = sorted({*re.findall(r"(?:`|javacluster )((?:courses|exercises) \w+)", code)})
+    commands = sorted({*re.findall(r"(?:`|`javacluster |\"javacluster )((?:courses|exercises) \w+)", code)})
     script = "return import('/pages/wording.js').then(({reword}) => arguments[0].map(reword))"
     texts = page.script(script, [f"`javacluster {each} NAME`" for each in commands])
     assert [each for each in texts if "`" in each] == []
+    settings = ["`points` in assignment.yml", "`sealed: true` in assignment.yml"]
+    assert all(each in code for each in settings)
+    assert [each for each in page.script(script, settings) if "“Grading”" not in each] == []

@@ -18,9 +18,19 @@ const BUTTONS = new Map([
   ["exercises release", "“Release”"],
 ]);
 
+/** The advice about assignment.yml for which the editor has a field.
+ * @type {[RegExp, string][]} */
+const FIELDS = [
+  [/`limits: \{cpu_s: ([\d.]+)\}` in assignment\.yml/g, "$1 s as the time limit under “Grading”"],
+  [/raise `limits`(?= in assignment\.yml)/g, "raise the time limit under “Grading”, or `limits`"],
+  [/`points` in assignment\.yml/g, "the points under “Grading”"],
+  [/`sealed: true` in assignment\.yml/g, "sealed results, which “Edit” has under “Grading”"],
+  [/list it under `show` in assignment\.yml/g, "tick “Give this file to students” under “Other files”"],
+];
+
 /** @param {string} message */
 export const reword = (message) =>
-  message
+  FIELDS.reduce((text, [advice, field]) => text.replace(advice, field), message)
     .replace(TIME, (_, day, time, hours, minutes) =>
       formatDate(`${day}T${time}${hours ? `${hours}:${minutes}` : "Z"}`),
     )
@@ -32,7 +42,8 @@ export const reword = (message) =>
  * @type {(response: Response) => Promise<any>} */
 export async function readResponse(response) {
   const body = await response.json();
-  for (const part of [body, body.exercise]) if (part?.warnings) part.warnings = part.warnings.map(reword);
+  for (const part of [body, body.exercise, body.report])
+    for (const key of ["warnings", "advice"]) if (part?.[key]) part[key] = part[key].map(reword);
   if (body.refusal) body.refusal = reword(body.refusal);
   for (const change of body.history ?? []) change.description = reword(change.description);
   return body;
