@@ -61,6 +61,7 @@ class Readers:
         self._running: list[Deferred[bytes]] = []
         self._is_stopped = False
         self._spare: ChildProcess | None = None
+        self._spare_timer: Any = None
         self._state = context.state_directory
         # Other gateways of this host may share the temporary directory.
         self._prefix = f"javacluster-reader-{hashlib.sha256(bytes(self._state or Path())).hexdigest()[:16]}-"
@@ -109,20 +110,23 @@ class Readers:
         """Start a reader that imports the code of a check, and then waits for the next task."""
         if self._spare is None and not self._is_stopped:
             with suppress(Unavailable):  # the task will try again
-                spare = self._spare = self._spawn(messages.PRELOAD)
-                timer = self._reactor.callLater(SPARE_S, lambda: spare is self._spare and self._end_spare())
-                spare.ended.addCallback(lambda _ended: timer.active() and timer.cancel())
+                self._spare = self._spawn(messages.PRELOAD)
+                self._spare_timer = self._reactor.callLater(SPARE_S, self._end_spare)
+
+    def _take_spare(self) -> ChildProcess | None:
+        spare, self._spare = self._spare, None
+        if spare and self._spare_timer.active():
+            self._spare_timer.cancel()
+        return None if spare is None or spare.is_ending else spare
 
     def _end_spare(self) -> None:
-        spare, self._spare = self._spare, None
-        if spare:
+        if spare := self._take_spare():
             spare.kill()
 
     async def _take_turn(self, tenant: str, task: messages.Task, supply: Supplier | None) -> bytes:
         await self._turns.acquire(tenant, 1)
-        spare, self._spare = self._spare, None
         try:
-            process = spare if spare and not spare.is_ending else self._spawn()
+            process = self._take_spare() or self._spawn()
         except Unavailable:
             self._turns.release()
             raise
