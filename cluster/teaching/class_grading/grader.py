@@ -6,14 +6,14 @@ This module sends nothing itself: it yields steps, which the blocking client and
 from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
-from contextlib import ExitStack, closing, suppress
+from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any, TypeVar
 
 import attrs
 
 from cluster.api.schemas import Runtimes
-from cluster.api.steps import Send, Work
+from cluster.api.steps import Send, StepLoop, Work
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps.data_needs import settle_data
@@ -74,19 +74,13 @@ def grade_with(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Se
 def _pass_gate(steps: Steps) -> Steps:
     """Act as `yield from steps`, but each grade waits for the class's evidence, and passes the gate."""
     unproven = UnprovenTests()
-    with closing(steps), suppress(StopIteration):
-        step = next(steps)
-        while True:
+    with closing(steps):
+        for step in (loop := StepLoop(steps)):
             if isinstance(step, Grade):
                 yield from (withhold(grade) for grade in unproven.admit(step))
-                step = next(steps)
-                continue
-            try:
-                result = yield step
-            except Exception as error:
-                step = steps.throw(error)
             else:
-                step = steps.send(result)
+                with loop.catch_error():
+                    loop.result = yield step
     yield from (withhold(grade) for grade in unproven.finish())
 
 

@@ -1,4 +1,8 @@
-"""The parts of a gateway's response that grading reads and caches."""
+"""The parts of a gateway's response that grading reads and caches.
+
+These types select from those of `cluster.api.schemas`, under the same names of fields. They are not those
+types, because a field that they lack, such as a unit test's standard error, can reach no feedback.
+"""
 
 from __future__ import annotations
 

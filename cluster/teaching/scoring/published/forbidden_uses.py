@@ -21,7 +21,7 @@ from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.violations import SOUND, WINDOWS
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import Kept
-from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.rounds import Rounds, observe
 
 
 class UseFinder:
@@ -35,16 +35,10 @@ class UseFinder:
 
     def find(self, submission: Submission, kept: Kept) -> Rounds[list[Reason]]:
         """Return the uses. `kept` gets even inconclusive results, since a second run could undo a failure."""
-        rounds = self._find(submission)
         try:
-            tasks = next(rounds)
-            while True:
-                results = yield tasks
-                for task, result in zip(tasks, results, strict=True):
-                    kept.put(task.key, result)
-                tasks = rounds.send(results)
-        except StopIteration as end:
-            return list(end.value)
+            return list(
+                (yield from observe(self._find(submission), lambda task, end: kept.put(task.key, end)))
+            )
         except JobError:  # grading says why there is no program
             return []
 

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Sequence
+from collections.abc import Callable, Generator, Sequence
 from itertools import chain, islice
 from typing import TypeVar
 
+from cluster.api.steps import StepLoop
 from cluster.errors import Unavailable
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.points.responses import ProgramOutcome
@@ -29,19 +30,23 @@ class Unfinished(Unavailable):
         self.problem = problem
 
 
+def observe(rounds: Rounds[T], on_result: Callable[[Task, ProgramOutcome], None]) -> Rounds[T]:
+    """Act as `yield from rounds`, but pass each result to a function first."""
+    for tasks in (loop := StepLoop(rounds)):
+        loop.result = yield tasks
+        for task, result in zip(tasks, loop.result, strict=True):
+            on_result(task, result)
+    return loop.value
+
+
 def require_runs(rounds: Rounds[T], subject: str) -> Rounds[T]:
     """Act as `yield from rounds`, but raise `Unfinished` before it can take a lost job for a failure."""
-    try:
-        tasks = next(rounds)
-        while True:
-            results = yield tasks
-            for result in results:
-                if result.is_lost:
-                    raise Unfinished(f"{subject} has no result: {result.message}", result)
-            tasks = rounds.send(results)
-    except StopIteration as end:
-        value: T = end.value
-        return value
+
+    def check(_task: Task, result: ProgramOutcome) -> None:
+        if result.is_lost:
+            raise Unfinished(f"{subject} has no result: {result.message}", result)
+
+    return observe(rounds, check)
 
 
 def run_task(task: Task) -> Rounds[ProgramOutcome]:
