@@ -90,8 +90,10 @@ class _Planner:
             for owner, places in run_steps(read_lines(classes[name])).uses.items():
                 for place in places if owner.replace(".", "/").encode() in self._of_tests else ():
                     callees[place.method].add(place.member)
-        called = {_qualify(each.partition(b":")[0]) for owner, each in self._calls if owner in self._read}
-        self._reached = set(find_closure(called, callees.__getitem__))
+        called = {each for owner, each in self._calls if owner in self._read}
+        called.update(*(self._read[name].virtual for name in self._shared))  # the JDK may call these
+        roots = (_qualify(each.partition(b":")[0]) for each in called)
+        self._reached = set(find_closure(roots, callees.__getitem__))
 
     def edit(self, name: bytes, data: bytes) -> bytes:
         """Return a class with its hooks."""
