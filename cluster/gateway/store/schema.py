@@ -172,8 +172,8 @@ TABLES = {
         "PRIMARY KEY (tenant, id)",
     ),
     "invitations": Table(
-        """id TEXT PRIMARY KEY, exercise TEXT REFERENCES exercises ON DELETE CASCADE,
-        course TEXT REFERENCES courses ON DELETE CASCADE, name TEXT NOT NULL, expires INTEGER NOT NULL"""
+        """id TEXT PRIMARY KEY, exercise TEXT NOT NULL, course TEXT NOT NULL, name TEXT NOT NULL,
+        expires INTEGER NOT NULL"""
     ),
 }
 """A table follows those that it refers to. The seals of backups depend on this order (`checksums`).
@@ -206,5 +206,6 @@ TABLES = {
   student's deadline has replaced.
 * `regrades`: new results that are not applied yet. `due` and `tries` are as in `attempts`.
 * `folder_drafts`: teachers' unpublished work. It refers to no exercise, so that it outlasts a deleted one.
-* `invitations`: the teachers' links with a name. Deleting a row revokes its link.
+* `invitations`: the teachers' links with a name. Deleting a row revokes its link. With foreign keys, the
+  last release's restore could not empty the tables that they refer to.
 """

@@ -122,6 +122,7 @@ def delete(engine: Engine, course: CourseRecord) -> None:
     for offering in list_of_course(engine.execute, course):
         exercises.charge(engine.execute, offering.exercise, -OVERHEAD)
     engine.execute("DELETE FROM courses WHERE id = ?", (course.id,))
+    engine.execute("DELETE FROM invitations WHERE course = ?", (course.id,))
     engine.scrub()
 
 

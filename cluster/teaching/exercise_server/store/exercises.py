@@ -358,6 +358,7 @@ def set_id_column(execute: Execute, exercise: str, id_column: str) -> None:
 def delete(engine: Engine, exercise: str) -> None:
     """Delete an exercise, also with any students that `deletions` has left."""
     engine.execute("DELETE FROM exercises WHERE id = ?", (exercise,))
+    engine.execute("DELETE FROM invitations WHERE exercise = ?", (exercise,))
     engine.scrub()
 
 

@@ -16,10 +16,7 @@ def list_all(execute: Execute, tenant: str, now: float) -> tuple[Invitation, ...
         " OR course IN (SELECT id FROM courses WHERE tenant = ?)) ORDER BY name, expires",
         (int(now), tenant, tenant),
     )
-    return tuple(
-        Invitation(invitation, exercise or "", course or "", name, datetime.fromtimestamp(expires, UTC))
-        for invitation, exercise, course, name, expires in rows
-    )
+    return tuple(Invitation(*row, datetime.fromtimestamp(expires, UTC)) for *row, expires in rows)
 
 
 def exists(execute: Execute, invitation: str) -> bool:
@@ -30,7 +27,7 @@ def exists(execute: Execute, invitation: str) -> bool:
 def add(execute: Execute, new: Invitation, now: float) -> None:
     """Store an invitation, and delete those that have expired."""
     execute("DELETE FROM invitations WHERE expires < ?", (int(now),))
-    row = new.id, new.exercise or None, new.course or None, new.name, int(new.expires.timestamp())
+    row = new.id, new.exercise, new.course, new.name, int(new.expires.timestamp())
     execute("INSERT INTO invitations VALUES (?, ?, ?, ?, ?)", row)
 
 
