@@ -28,6 +28,18 @@ def select_unnamed(jars: Sequence[Path], sources: Iterable[str]) -> list[Path]:
     return [jar for jar in jars if jar.name not in code]
 
 
+def list_jar_classes(jar: Path) -> set[str]:
+    """Return the names of a jar's classes; none for a damaged jar, which the gateway reports."""
+    import zipfile  # slow to import
+
+    try:
+        with zipfile.ZipFile(jar) as archive:
+            names = archive.namelist()
+    except (OSError, ValueError, NotImplementedError, zipfile.BadZipFile):
+        return set()
+    return {name.removesuffix(".class").replace("/", ".") for name in names if name.endswith(".class")}
+
+
 def build_class_path(
     jars: Sequence[Path], coordinates: Sequence[str], given: Sequence[Path], libraries: Sequence[Path]
 ) -> list[Path]:

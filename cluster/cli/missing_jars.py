@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
-import zipfile
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from cluster.api.jars import JAR_ENDING, JARS_MAX
 from cluster.api.schemas import ProgramResult
+from cluster.cli.class_path import list_jar_classes
 from cluster.cli.missing_data import format_command
 from cluster.cli.program_forms import Form
 from cluster.formatting import abbreviate, shown
@@ -30,11 +30,11 @@ def explain_missing_jars(
     missing = {name for text in texts for name in list_referenced_classes(text, read_declarations(text))}
     missing -= list_classes(texts)
     for jar in form.origins.jars:
-        missing -= _list_classes(jar)
+        missing -= list_jar_classes(jar)
     findings = []
     options = []
     for jar in list(_list_jars(sources))[:JARS_MAX]:
-        if classes := missing & _list_classes(jar):
+        if classes := missing & list_jar_classes(jar):
             missing -= classes
             findings.append(f"{jar} has {abbreviate(sorted(classes))}")
             options += ["--jar", str(jar)]
@@ -48,12 +48,3 @@ def _list_jars(sources: Sequence[Path]) -> Iterator[Path]:
         for jar in (*sorted(folder.glob(f"*{JAR_ENDING}")), *sorted(folder.glob(f"lib/*{JAR_ENDING}"))):
             if os.path.isfile(jar) and not TEST_FRAMEWORK_JAR.fullmatch(jar.name):
                 yield jar
-
-
-def _list_classes(jar: Path) -> set[str]:
-    try:
-        with zipfile.ZipFile(jar) as archive:
-            names = archive.namelist()
-    except (OSError, ValueError, NotImplementedError, zipfile.BadZipFile):
-        return set()
-    return {name.removesuffix(".class").replace("/", ".") for name in names if name.endswith(".class")}

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import io
 import posixpath
-import zipfile
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -17,7 +16,7 @@ import click
 import msgspec
 
 from cluster.api.schemas import EMPTY_FOLDER, SOURCE_ENDING
-from cluster.cli.class_path import resolve_module
+from cluster.cli.class_path import list_jar_classes, resolve_module
 from cluster.cli.sources import read_files
 from cluster.errors import ConfigError, JobError
 from cluster.projects.data_files import SERVICES, NamedPaths, list_providers
@@ -94,6 +93,8 @@ class Resources(msgspec.Struct, frozen=True):
 
     def create_jar(self) -> bytes:
         """Return a jar whose manifest adds the folders to the class path."""
+        import zipfile  # slow to import
+
         entries = "\n  ".join(_WORKING_DIRECTORY + folder for folder in self.folders)
         content = io.BytesIO()
         with zipfile.ZipFile(content, "w") as jar:
@@ -194,17 +195,9 @@ def _remove_missing_providers(
     missing = [
         name
         for name in providers
-        if name.partition("$")[0] not in declared and not any(_has_class(jar, name) for jar in jars)
+        if name.partition("$")[0] not in declared and not any(name in list_jar_classes(jar) for jar in jars)
     ]
     if not missing:
         return content
     click.echo(f"warning: {file}: ignored, because the program lacks them: {', '.join(missing)}", err=True)
     return "".join(f"{name}\n" for name in providers if name not in missing).encode()
-
-
-def _has_class(jar: Path, name: str) -> bool:
-    try:
-        with zipfile.ZipFile(jar) as archive:
-            return f"{name.replace('.', '/')}.class" in archive.namelist()
-    except (OSError, zipfile.BadZipFile):  # the gateway reports such a jar
-        return False

@@ -209,6 +209,7 @@ def _follow(gateway: str, call: Call[Any], patience_s: float) -> Iterator[Event]
     while True:
         try:
             with _stream_lines(gateway, call, patience_s, _EVENT_STREAM) as lines:
+                msgspec.json.Decoder(JobDocument)  # msgspec analyses these types once: while the program runs
                 for name, data in _parse_events(lines):
                     if name in _EVENTS:
                         yield (event := decode_json(data, _EVENTS[name]))

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from pathlib import Path
-from xml.etree import ElementTree
+from typing import TYPE_CHECKING
 
 from cluster.errors import ConfigError
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable, is_readable
 from cluster.projects.layout import TEST_FOLDERS, DeclaredLayout, normalize_folder, parse_release
 from cluster.text_files import decode_source
+
+if TYPE_CHECKING:
+    from xml.etree import ElementTree
 
 
 def read_eclipse(folder: Path) -> DeclaredLayout | None:
@@ -73,6 +76,8 @@ def _read_text(folder: Path, name: str) -> str:
 
 
 def _read_xml(folder: Path, name: str) -> ElementTree.Element:
+    from xml.etree import ElementTree  # every `run` looks for these files, and most find none
+
     text = _read_text(folder, name).strip() or "<empty/>"
     try:
         return ElementTree.fromstring(text)  # noqa: S314  (expat limits the expansion of entities)

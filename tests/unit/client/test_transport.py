@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import os
+import select
 import socket
 import ssl
 import subprocess
@@ -16,6 +17,7 @@ from cluster import client
 from cluster.cli import main
 from cluster.cli.mcp import _Gateway
 from cluster.client import Client, Refused, Rejected, Retry, transport
+from cluster.client.address import split_address
 from cluster.client.errors import Unreachable
 from cluster.client.exercises import Link, StudentClient
 from cluster.client.retry import Attempts, Gateways
@@ -207,6 +209,30 @@ def test_a_cancelled_mcp_call_closes_its_connection():
     with listening(wait_for_close) as url:
         asyncio.run(cancel(url))
         assert closed.wait(60)
+
+
+def test_a_proxy_with_tls_carries_a_gateways_tls(serve, tmp_path, monkeypatch):
+    gateway, requests = serve(OK)
+    write_certificate(tmp_path / "proxy.pem", "127.0.0.1")
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "proxy.pem")
+
+    def relay(connection):
+        """End the proxy's TLS; the server behind it acts on CONNECT."""
+        with (
+            contextlib.suppress(OSError),
+            tls.wrap_socket(connection, server_side=True) as outer,
+            socket.create_connection(split_address(gateway)) as inner,
+        ):
+            other = {outer: inner, inner: outer}
+            while data := (ready := select.select([*other], [], [])[0][0]).recv(65536):
+                other[ready].sendall(data)
+
+    with listening(relay) as url:
+        monkeypatch.setenv("HTTPS_PROXY", url.replace("http://", "https://ann:pass@"))
+        monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "proxy.pem"))
+        assert Client("https://gateway.test", ca_file=tmp_path / "gateway.pem").run("a").job == "j"
+    assert [line for line, _ in requests] == ["CONNECT gateway.test:443", "POST /v1/run"]
 
 
 BOTH_CLIENTS = """
