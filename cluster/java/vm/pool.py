@@ -98,7 +98,7 @@ class RunnerPool:
 
     Args:
         clock: a reactor's timers.
-        size: how many JVMs wait.
+        size: how many JVMs wait, beside those that `Demand` reserves for unit tests.
         default: the key for programs that ask for nothing special.
         cpu_s: the most CPU time that any program may have.
         is_host_idle: whether the host has CPU time to spare.
@@ -213,7 +213,7 @@ class RunnerPool:
         for one_shot, key in list(self._waiting.items()):
             if key.java == java:
                 self._discard(one_shot)
-        self._demand.forget_jdk(java)
+        self._demand.forget(lambda key: key.java == java)
         self.fill()
 
     def _discard(self, one_shot: OneShot) -> None:
@@ -358,7 +358,7 @@ class RunnerPool:
         if key == self._demand.default:
             self._set_trouble(reason)
         else:
-            self._demand.forget(key)
+            self._demand.forget(lambda other: other == key)
             del self._failed_starts[key]
 
     def stop(self) -> Deferred[None]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Callable
 
 import attrs
 
@@ -15,6 +16,8 @@ REGULAR_COUNT = 1.5
 REPLACEMENT_GAIN = 2.0
 """A waiting JVM is ended for one with another key only if that one is so many times as likely to be taken:
 each such exchange costs the start of a JVM."""
+TEST_RESERVE_MAX = 4
+"""Further JVMs that wait for unit tests: grading one submission starts up to this many runs together."""
 _COUNT_MIN = 0.01
 
 
@@ -89,9 +92,11 @@ class Demand:
     """Counts the requests for each key, with exponential decay, and chooses the keys of the waiting JVMs.
 
     Each program lowers the counts of earlier ones, so that the last `4 + 2 * size` programs or so decide.
+    Unit tests gain most from the warm-up, and their runs arrive in groups. So from the first run on, further
+    JVMs wait with the usual key of unit tests, however many other programs follow.
 
     Args:
-        size: how many JVMs wait.
+        size: how many JVMs wait beside those.
         default: the key for programs without special needs. One with this key always waits, unless only
             one waits at all.
     """
@@ -99,6 +104,7 @@ class Demand:
     def __init__(self, size: int, default: PoolKey) -> None:
         self._size = size
         self._default = default
+        self._test_key: PoolKey | None = None
         self._decay = 1 - 1 / (4 + 2 * size)
         self._counts = {default: 1 / (1 - self._decay)}
 
@@ -118,40 +124,33 @@ class Demand:
         counts = {other: count * self._decay for other, count in self._counts.items()}
         counts[key] = counts.get(key, 0.0) + 1
         self._counts = {other: count for other, count in counts.items() if count > _COUNT_MIN}
+        rival_count = 0.0 if self._test_key is None else max(counts.get(self._test_key, 0.0), 1.0)
+        if key.tested_with and counts[key] > REPLACEMENT_GAIN * rival_count:
+            self._test_key = key
 
-    def forget(self, key: PoolKey) -> None:
-        """Forget the requests for this key, because none of its JVMs starts now."""
-        self._counts.pop(key, None)
+    def forget(self, is_unwanted: Callable[[PoolKey], bool]) -> None:
+        """Forget the requests for some keys, because none of their JVMs starts now."""
+        self._counts = {key: count for key, count in self._counts.items() if not is_unwanted(key)}
+        if self._test_key is not None and is_unwanted(self._test_key):
+            self._test_key = None
 
-    def forget_jdk(self, java: int) -> None:
-        """Forget the requests for this JDK."""
-        self._counts = {key: count for key, count in self._counts.items() if key.java != java}
-
-    def next_change(self, waiting: Mapping[PoolKey, int]) -> PoolChange | None:
+    def next_change(self, waiting: Counter[PoolKey]) -> PoolChange | None:
         """Return the next change, given how many JVMs with each key wait; None if none is needed."""
-        has_room = self._size > sum(waiting.values())
-        if self._size > 1 and not waiting.get(self._default):
-            return PoolChange(self._default, None if has_room else self._find_least_useful(waiting))
+        for_tests = Counter({self._test_key: min(self._size, TEST_RESERVE_MAX)} if self._test_key else {})
+        reserved = Counter({self._default: 1 if self._size > 1 else 0}) + for_tests
+        has_room = self._size + for_tests.total() > waiting.total()
+        end = min(waiting - reserved, key=lambda key: self._rate_usefulness(key, waiting[key]), default=None)
+        if missing := reserved - waiting:
+            return PoolChange(next(iter(missing)), None if has_room else end)
         regular = [key for key, count in self._counts.items() if count >= REGULAR_COUNT]
-        start = max(
-            (self._default, *regular), key=lambda key: self._rate_usefulness(key, waiting.get(key, 0) + 1)
-        )
+        start = max((self._default, *regular), key=lambda key: self._rate_usefulness(key, waiting[key] + 1))
         if has_room:
             return PoolChange(start)
-        end = self._find_least_useful(waiting)
         if end is None:
             return None
-        gain = self._rate_usefulness(start, waiting.get(start, 0) + 1)
+        gain = self._rate_usefulness(start, waiting[start] + 1)
         loss = self._rate_usefulness(end, waiting[end])
-        if gain <= REPLACEMENT_GAIN * loss:
-            return None
-        return PoolChange(start, end)
-
-    def _find_least_useful(self, waiting: Mapping[PoolKey, int]) -> PoolKey | None:
-        """Return the key whose last JVM is the least likely to be taken; the default key keeps one."""
-        reserved = 1 if self._size > 1 else 0
-        spare = [key for key, count in waiting.items() if count > (reserved if key == self._default else 0)]
-        return min(spare, key=lambda key: self._rate_usefulness(key, waiting[key]), default=None)
+        return PoolChange(start, end) if gain > REPLACEMENT_GAIN * loss else None
 
     def _rate_usefulness(self, key: PoolKey, number: int) -> float:
         """Return how useful the JVM with a key is that waits as its `number`th."""

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from cluster.java.vm.pool_key import Demand, PoolKey
+from cluster.java.vm.pool_key import TEST_RESERVE_MAX, Demand, PoolKey
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Options
 
@@ -19,6 +19,7 @@ USUAL = PoolKey.of(17, Limits(), Options(), Limits())
 NEWER = attrs.evolve(USUAL, java=21)
 SMALL = attrs.evolve(USUAL, memory_bytes=64 * MIB)
 DEEP = attrs.evolve(USUAL, stack_bytes=64 * MIB)
+JUNIT = attrs.evolve(USUAL, tested_with=("junit5",))
 KINDS = (USUAL, NEWER, SMALL, DEEP)
 SIZES = st.integers(1, 16)
 ASKED = st.lists(st.sampled_from(KINDS), max_size=50)
@@ -28,7 +29,7 @@ class Waiting:
     """JVMs that start and end as soon as the demand says so."""
 
     def __init__(self, size: int) -> None:
-        self.size = size
+        self.size = self.size_max = size
         self.demand = Demand(size, USUAL)
         self.waiting = Counter[PoolKey]()
         self.started = self.warm = 0
@@ -46,13 +47,15 @@ class Waiting:
                 self.waiting[change.end] -= 1
             self.waiting[change.start] += 1
             self.started += 1
-            assert self.waiting.total() <= self.size
+            assert self.waiting.total() <= self.size_max
         raise AssertionError("JVMs are exchanged for ever")
 
     def run(self, kinds: Iterable[PoolKey]) -> None:
         """Let a program of each kind take its JVM."""
         for kind in kinds:
             self.demand.record_request(kind)
+            if kind.tested_with:
+                self.size_max = self.size + min(self.size, TEST_RESERVE_MAX)
             if self.waiting[kind]:
                 self.waiting[kind] -= 1
                 self.warm += 1
@@ -125,9 +128,30 @@ def test_another_default_key_takes_the_place_of_the_first() -> None:
 def test_a_forgotten_key_waits_when_it_is_asked_for_again() -> None:
     scene = Waiting(2)
     scene.run([SMALL] * 10)
-    scene.demand.forget(SMALL)
+    scene.demand.forget(lambda key: key == SMALL)
     scene.waiting[SMALL] = 0
     scene.settle()
     assert +scene.waiting == Counter({USUAL: 2})
     scene.run([SMALL] * 10)
     assert scene.waiting[SMALL] == 1
+
+
+@pytest.mark.parametrize(("size", "reserve"), [(1, 1), (2, 2), (16, TEST_RESERVE_MAX)])
+def test_jvms_wait_for_unit_tests_from_their_first_run_on(size: int, reserve: int) -> None:
+    scene = Waiting(size)
+    scene.run([JUNIT])
+    assert scene.waiting == Counter({USUAL: size, JUNIT: reserve})
+    scene.run([USUAL] * 300)
+    assert scene.waiting == Counter({USUAL: size, JUNIT: reserve})
+
+
+def test_the_reserve_for_unit_tests_follows_their_usual_key() -> None:
+    other = attrs.evolve(JUNIT, java=21)
+    scene = Waiting(2)
+    scene.run([JUNIT, other] * 20)
+    assert scene.started < 2 + 40 + 4, "alternating keys cause no exchanges"
+    scene.run([other] * 10 + [USUAL] * 50)
+    assert +scene.waiting == Counter({USUAL: 2, other: 2})
+    scene.demand.forget(lambda key: key.java == 21)
+    del scene.waiting[other]
+    assert scene.demand.next_change(scene.waiting) is None
