@@ -166,3 +166,4 @@ nav:
           - One Ansible module updates a node: internals/decisions/0023-one-module-updates-a-node.md
           - Short jobs overtake long jobs in express slots: internals/decisions/0024-express-slots.md
           - Roll javac back after each request: internals/decisions/0025-javac-is-rolled-back.md
+          - Restore no JVM from a snapshot: internals/decisions/0026-no-snapshots-of-jvms.md
