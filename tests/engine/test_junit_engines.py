@@ -35,9 +35,14 @@ def test_jupiter_runs_a_test_beside_those_of_junit_4(java, place):
 
 
 def test_junit_4_alone_does_not_start_jupiter(java):
-    # A class loader reveals no list of its classes, but each of JUnit's classes registers a logger.
-    suite = """public class ATest { @org.junit.Test public void alone() {
-        var names = java.util.Collections.list(java.util.logging.LogManager.getLogManager().getLoggerNames());
+    # A class loader reveals no list of its classes. Linked jars register no loggers, and an archive that is
+    # linked itself defines all packages at the start.
+    suite = """import java.util.*; public class ATest { @org.junit.Test public void alone() {
+        boolean hasLinkedJars = Runtime.version().feature() <= 21;
+        var names = hasLinkedJars
+            ? Arrays.stream(getClass().getClassLoader().getDefinedPackages()).map(Package::getName).toList()
+            : Collections.list(java.util.logging.LogManager.getLogManager().getLoggerNames());
+        var engine = hasLinkedJars ? ".jupiter.engine.discovery" : ".jupiter.";
         org.junit.Assert.assertTrue(names.stream().anyMatch(name -> name.contains(".vintage.")));
-        org.junit.Assert.assertFalse(names.stream().anyMatch(name -> name.contains(".jupiter."))); } }"""
+        org.junit.Assert.assertFalse(names.stream().anyMatch(name -> name.contains(engine))); } }"""
     assert list_verdicts(submit(java, PROGRAM, {"ATest.java": suite})) == {"ATest.alone": "passed"}

@@ -44,11 +44,13 @@ class Training:
         flags: further flags of its JVM.
         orders: its standard input.
         dump_flags: further flags of the JVM that writes the archive.
+        class_list: further lines for the list of classes.
     """
 
     flags: tuple[str, ...]
     orders: bytes
     dump_flags: tuple[str, ...] = ()
+    class_list: str = ""
 
 
 @attrs.frozen
@@ -134,7 +136,10 @@ def _record(java: Sequence[str], training: Training, jars: Sequence[str], work: 
     classes.mkdir()
     record = ("-Xshare:off", f"-XX:DumpLoadedClassList={names}")
     launcher = ("-cp", os.pathsep.join((*jars, str(classes))), LAUNCHER, "here")
-    return succeeds((*java, *training.flags, *record, *launcher), training.orders)
+    if not succeeds((*java, *training.flags, *record, *launcher), training.orders):
+        return False
+    names.write_bytes(names.read_bytes() + os.fsencode(training.class_list))
+    return True
 
 
 def _dump(java: Sequence[str], plan: Plan, training: Training, work: Path) -> bool:

@@ -23,9 +23,9 @@ IMAGE = "image"
 LINKED = "linked"
 """Classes that link string concatenation and lambdas on JDK 17."""
 LINKAGE = "linkage"
-"""The program that patches JDK 17 to use them."""
+"""The program that patches the JDK to use them, `LinkedFrames` and `LinkedProxies`."""
 LAMBDAS = "lambdas"
-"""The programs that link JUnit's lambdas ahead of time, and hide the new classes in stack traces."""
+"""The program that links and patches JUnit's jars."""
 TRAINING = "training"
 
 QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
@@ -33,15 +33,15 @@ QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 
 _SOURCES = {
     HARNESS: ("compiler/*.java", "launcher/*.java", "shared/*.java", "assist/*.java"),
-    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/LinkedFrames.java", "inside/OpenHook.java"),
+    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/Linked*.java", "inside/OpenHook.java"),
     IMAGE: ("modules/Image.java",),
     LINKED: ("inside/Concat.java", "inside/Instances.java", "inside/StringConcatFactory.java"),
     LINKAGE: ("modules/Linkage.java",),
-    LAMBDAS: ("modules/LambdaClass.java", "modules/Lambdas.java", "modules/Traces.java"),
+    LAMBDAS: ("modules/Lambda*.java", "modules/Patches.java", "modules/Shortcuts.java"),
     TRAINING: ("training/*.java",),
 }
 """The sources of each part."""
-_RELEASES = {LINKED: (17,), LINKAGE: (17,), LAMBDAS: range(17, 22)}
+_RELEASES = {LINKED: (17,), LINKAGE: range(17, 22), LAMBDAS: range(17, 22)}
 """The JDKs for the parts that later ones don't need or can't compile."""
 _INTERNAL = {
     HARNESS: (

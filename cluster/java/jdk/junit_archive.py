@@ -7,6 +7,7 @@ with JUnit 4 too. An archive halves the CPU time of a short test class.
 
 from __future__ import annotations
 
+import itertools
 import os
 import zipfile
 from collections.abc import Collection, Mapping, Sequence
@@ -17,6 +18,8 @@ from pathlib import Path
 
 import attrs
 
+from cluster.java.compile.classfile import run_steps
+from cluster.java.compile.references import read_references
 from cluster.java.jdk import cds_archive
 from cluster.java.jdk.artifact_cache import Artifact, discard, name_of
 from cluster.java.jdk.compilation import QUICK
@@ -31,9 +34,16 @@ VINTAGE = ("junit-vintage", "junit4", *JUPITER)
 """The libraries that run tests of JUnit 4, in the order of their class path."""
 _TRAINING_TESTS = {VINTAGE: "TrainingJunit4", JUPITER: "TrainingTests"}
 """The test class that uses the libraries of each archive; the largest archive comes first."""
+_ENGINES = ("org.junit.vintage.engine.VintageTestEngine", "org.junit.jupiter.engine.JupiterTestEngine")
+_IDLE_LISTENER = "org.junit.platform.launcher.listeners.UniqueIdTrackingListener"
+"""JUnit's own service, which does nothing without a setting."""
+_FIRST_ID = 100_000
+"""Above the numbers that a JVM gives to the classes of its list."""
 _KIND = "junit"
 _LINKING_SINCE = 25
 """From this JDK on, the archive also has JUnit's lambdas linked, which saves another third."""
+_INLINE_JOINS_SINCE = 19
+"""As in `Options.java`: the archived driver must equal the one that the worker's compiler makes."""
 
 
 @attrs.frozen
@@ -45,6 +55,7 @@ class JunitArchive:
         jars: the beginning of the class path of a JVM that uses the archive.
         conflicts: other libraries that have a class of the same name as one of these. The archived class
             would win, whatever the order of the libraries.
+        flags: further flags of a JVM that has no other libraries.
         linked: has the directories that such a JVM must see in place of the libraries (`linked_jars`).
     """
 
@@ -52,6 +63,7 @@ class JunitArchive:
     libraries: tuple[str, ...]
     jars: tuple[str, ...]
     conflicts: frozenset[str]
+    flags: tuple[str, ...]
     linked: Artifact | None = None
 
     @property
@@ -128,8 +140,10 @@ def prepare(
     with suppress(OSError, zipfile.BadZipFile):
         classes = {library.name: _list_classes(library) for library in libraries.iterdir()}
         for plan in cds_archive.ensure(java, list(plans), trainer, _KIND):
-            conflicts = _find_conflicts(classes, plans[plan])
-            archives.append(JunitArchive(Artifact(plan.path), plans[plan], plan.jars, conflicts, linked))
+            names = plans[plan]
+            conflicts = _find_conflicts(classes, names)
+            flags = _name_engines(jars[names])
+            archives.append(JunitArchive(Artifact(plan.path), names, plan.jars, conflicts, flags, linked))
     if archives:
         for other in list_archives(base) - {plan.path for plan in plans}:
             with suppress(OSError):
@@ -141,6 +155,18 @@ def _find_conflicts(classes: Mapping[str, set[str]], archived: Collection[str]) 
     """Return the other libraries that have a class of the archived ones, given the classes of each."""
     own = set().union(*(classes[name] for name in archived))
     return frozenset(name for name in classes if name not in archived and not own.isdisjoint(classes[name]))
+
+
+def _name_engines(jars: Sequence[Path]) -> tuple[str, ...]:
+    """Return the flag for `Launchers.java`; none if the jars offer JUnit more than its own engines."""
+    providers: list[str] = []
+    for jar in jars:
+        with zipfile.ZipFile(jar) as archive:
+            for name in archive.namelist():
+                if name.startswith("META-INF/services/org.junit.platform."):
+                    providers += archive.read(name).decode(errors="replace").split()
+    engines = [name for name in dict.fromkeys(providers) if name != _IDLE_LISTENER]
+    return (f"-Djavacluster.engines={','.join(engines)}",) if engines and set(engines) <= {*_ENGINES} else ()
 
 
 def _list_classes(library: Path) -> set[str]:
@@ -166,8 +192,17 @@ def _train(
     for name, text in sources.items():
         (work / name).write_text(text, encoding="utf-8")
     output = work / "compiled"
-    javac = (str(jdk.javac), *(f"-J{flag}" for flag in QUICK), "-proc:none", "-encoding", "UTF-8")
-    paths = ("-cp", os.pathsep.join(map(str, list_jars(libraries, names))), "-d", str(output))
+    javac: tuple[str, ...] = (
+        str(jdk.javac),
+        *(f"-J{flag}" for flag in QUICK),
+        "-proc:none",
+        "-encoding",
+        "UTF-8",
+    )
+    if feature_release(jdk.version) >= _INLINE_JOINS_SINCE:
+        javac += ("-XDstringConcat=inline",)
+    jars = list_jars(libraries, names)
+    paths = ("-cp", os.pathsep.join(map(str, jars)), "-d", str(output))
     if not cds_archive.succeeds((*javac, *paths, *(str(work / name) for name in sources))):
         return None
     driver = {
@@ -179,4 +214,23 @@ def _train(
     arguments = tuple(f"+{name}" for name in tests)
     task = encode_task(bytes(2 * NONCE_BYTES), "main", MIB, "", arguments, classes, stdin=b"")
     orders = encode_opening(names, driver) + WARM_TESTS_ORDER + WARM_ORDER * cds_archive.STEPS + task
-    return cds_archive.Training((f"-D{LIBRARIES}={inside}",), orders, dump_flags)
+    flags = (f"-D{LIBRARIES}={inside}", *_name_engines(jars))
+    return cds_archive.Training(flags, orders, dump_flags, _list_driver(driver, output))
+
+
+def _list_driver(driver: Mapping[str, bytes], source: Path) -> str:
+    """Return the class list's lines for the driver, whose own class loader a training run ignores.
+
+    A JVM takes an archived class in place of equal bytes, and so neither parses nor verifies these.
+    """
+    if len(str(source).split()) > 1:  # the list has no quotes
+        return ""
+    classes = [run_steps(read_references(data)) for data in driver.values()]
+    numbers = itertools.count(_FIRST_ID)
+    ids = {name: next(numbers) for name in sorted({name for each in classes for name in each.supertypes})}
+    lines = [f"{name.decode()} id: {number}" for name, number in ids.items()]
+    for each in classes:
+        interfaces = "".join(f" {ids[name]}" for name in each.supertypes - {each.superclass})
+        supertypes = f"super: {ids[each.superclass]}{interfaces and ' interfaces:'}{interfaces}"
+        lines.append(f"{each.name.decode()} id: {next(numbers)} {supertypes} source: {source}")
+    return "\n".join((*lines, ""))

@@ -24,6 +24,7 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 
 _KIND = "linked"
+_OPENS = "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED"
 
 
 def prepare(jdk: Jdk, directory: Path, jars: Sequence[Path]) -> Artifact | None:
@@ -53,7 +54,7 @@ def _make(jdk: Jdk, jars: Sequence[Path], path: Path) -> bool:
         copies = work / "copies"
         write_classes(program, classes)
         copies.mkdir()
-        command = (jdk.java, *QUICK, *access(LAMBDAS), "-cp", classes, "Lambdas", copies, *jars)
+        command = (jdk.java, *QUICK, *access(LAMBDAS), _OPENS, "-cp", classes, "Lambdas", copies, *jars)
         if not succeeds(tuple(map(str, command))):
             return False
         for copy in copies.glob("*/*"):

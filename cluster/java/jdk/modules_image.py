@@ -36,7 +36,6 @@ from cluster.java.jdk.compilation import (
     HARNESS,
     IMAGE,
     INSIDE,
-    LAMBDAS,
     LINKAGE,
     LINKED,
     QUICK,
@@ -155,20 +154,15 @@ def _extract(jdk: Jdk, pattern: str, directory: Path) -> dict[str, bytes]:
 
 def _copied(jdk: Jdk, directory: Path, program: dict[str, bytes], own: dict[str, bytes], work: Path) -> Path:
     """Make the image from the JDK's modules file, with the patches that this JDK has."""
-    linked = classes_of(jdk, directory, LINKED)
-    linkage = classes_of(jdk, directory, LINKAGE)
     flags = (*QUICK, *access(IMAGE))
     main = "Image"
-    if linked and linkage:
-        own = own | linked
+    if linkage := classes_of(jdk, directory, LINKAGE):
+        own = own | classes_of(jdk, directory, LINKED)
         program = program | linkage
         flags = (*flags, *access(LINKAGE))
         main = "Linkage"
     write_classes(own, work / "own")
     write_classes(program, work / "program")
-    if lambdas := classes_of(jdk, directory, LAMBDAS):
-        write_classes(lambdas, work / "program")
-        _run(jdk.java, "-cp", work / "program", "Traces", work / "own", flags=(*QUICK, *access(LAMBDAS)))
     made = work / "modules"
     _run(jdk.java, "-cp", work / "program", main, modules_of(jdk), work / "own", made, flags=flags)
     return made

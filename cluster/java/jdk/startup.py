@@ -86,9 +86,10 @@ class Launch:
             mounts[str(self._image.path)] = str(image.modules_of(self._jdk))
         else:
             mounts[str(self._jar)] = _INSIDE_JAR
-        if used := self._choose_archive(tested_with)[0] if for_program else self._for_compiler:
+        junit = self._find_junit(tested_with)
+        if used := (junit.artifact if junit else self._archive) if for_program else self._for_compiler:
             mounts[str(used.path)] = _INSIDE_ARCHIVE
-        if for_program and (junit := self._find_junit(tested_with)) and junit.linked:
+        if for_program and junit and junit.linked:
             mounts |= {
                 str(junit.linked.path / name): f"{INSIDE_LIBRARIES}/{name}" for name in junit.libraries
             }
@@ -109,15 +110,11 @@ class Launch:
         libraries = [f"-D{LIBRARIES}={self._libraries_inside}"] if self._libraries else []
         if not for_program:
             return [*self._archive_flag(self._for_compiler), *libraries, "-cp", jar]
-        used, jars = self._choose_archive(tested_with)
-        class_path = os.pathsep.join((*jars, classes))
-        return [*self._archive_flag(used), *self._boot_flags(), *libraries, "-cp", class_path]
-
-    def _choose_archive(self, tested_with: Collection[str]) -> tuple[Artifact | None, tuple[str, ...]]:
-        """Return the archive for a program's JVM, and the jars that its class path must begin with."""
-        if junit := self._find_junit(tested_with):
-            return junit.artifact, junit.jars
-        return self._archive, ()
+        flags = [*self._boot_flags(), *libraries]
+        if (junit := self._find_junit(tested_with)) is None:
+            return [*self._archive_flag(self._archive), *flags, "-cp", classes]
+        flags += junit.flags if tuple(tested_with) == junit.libraries else ()
+        return [*self._archive_flag(junit.artifact), *flags, "-cp", os.pathsep.join((*junit.jars, classes))]
 
     def _find_junit(self, tested_with: Collection[str]) -> junit_archive.JunitArchive | None:
         return next((each for each in self._junit if each.suits(tested_with)), None)

@@ -1,5 +1,6 @@
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -21,24 +22,32 @@ import jdk.internal.org.objectweb.asm.Handle;
 import jdk.internal.org.objectweb.asm.MethodVisitor;
 import jdk.internal.org.objectweb.asm.Opcodes;
 import jdk.internal.org.objectweb.asm.Type;
+import jdk.internal.org.objectweb.asm.commons.ClassRemapper;
+import jdk.internal.org.objectweb.asm.commons.SimpleRemapper;
 
 /**
  * Copies JUnit's jars, with an ordinary class in place of each lambda that the JVM would link at run time.
  *
  * <p>The new classes are nestmates of the class with the lambda, so no member changes its name or access. Signed jars,
- * serializable lambdas and whatever {@link LambdaClass} does not support stay as they are.
+ * serializable lambdas and whatever {@link LambdaClass} does not support stay as they are. The copies also have the
+ * {@link Patches}, and the proxy class that the JVM would generate for each annotation ({@code LinkedProxies}).
  */
 final class Lambdas {
     private static final String PACKAGE = "org/junit/";
     /** No Java source can name a class with this infix. {@code LinkedFrames} recognises it. */
     private static final String INFIX = "$$Lambda-";
 
+    private static final int PUBLIC_ANNOTATION = Opcodes.ACC_PUBLIC | Opcodes.ACC_ANNOTATION;
     private static final String ENDING = ".class";
+
+    /** The JDK's annotations that remain on JUnit's own. */
+    private static final List<String> META_ANNOTATIONS =
+            List.of("java/lang/annotation/Retention", "java/lang/annotation/Inherited", "java/lang/annotation/Repeatable");
 
     private Lambdas() {}
 
     /** The arguments are the directory for the copies, and the jars. Fails if a changed class does not verify. */
-    public static void main(String[] argv) throws IOException, ClassNotFoundException {
+    public static void main(String[] argv) throws IOException, ReflectiveOperationException {
         List<Path> jars = List.of(argv).subList(1, argv.length).stream().map(Path::of).toList();
         List<Path> copies = jars.stream()
                 .map(jar -> Path.of(argv[0]).resolve(jar.getParent().getFileName()).resolve(jar.getFileName()))
@@ -68,7 +77,8 @@ final class Lambdas {
         return new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
     }
 
-    private static void copy(Path jar, Path copy, ClassLoader originals, List<String> changed) throws IOException {
+    private static void copy(Path jar, Path copy, ClassLoader originals, List<String> changed)
+            throws IOException, ReflectiveOperationException {
         Files.createDirectories(copy.getParent());
         try (ZipFile in = new ZipFile(jar.toFile())) {
             List<String> names = Collections.list(in.entries()).stream().map(ZipEntry::getName).toList();
@@ -76,20 +86,56 @@ final class Lambdas {
                 Files.copy(jar, copy);
                 return;
             }
+            // Each jar has the shared classes, as a JVM may see only some of the copies.
+            Map<String, byte[]> classes = link(readShortcuts(), originals);
+            for (String name : META_ANNOTATIONS) {
+                addProxy(name, originals, classes);
+            }
             try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(copy)))) {
                 for (String name : names) {
                     byte[] content = in.getInputStream(in.getEntry(name)).readAllBytes();
-                    boolean isClass = name.startsWith(PACKAGE) && name.endsWith(ENDING);
-                    Map<String, byte[]> classes = isClass ? link(content, originals) : Map.of();
-                    if (classes.isEmpty()) {
+                    if (!name.startsWith(PACKAGE) || !name.endsWith(ENDING)) {
                         store(out, name, content);
+                        continue;
                     }
-                    for (Map.Entry<String, byte[]> each : classes.entrySet()) {
-                        store(out, each.getKey() + ENDING, each.getValue());
-                        changed.add(each.getKey());
+                    ClassReader reader = new ClassReader(content);
+                    ClassWriter patched = new ClassWriter(0);
+                    reader.accept(new Patches(reader.getClassName(), patched), 0);
+                    Map<String, byte[]> linked = link(patched.toByteArray(), originals);
+                    if (linked.size() > 1 || Patches.affects(reader.getClassName())) {
+                        changed.addAll(linked.keySet());
                     }
+                    if ((reader.getAccess() & PUBLIC_ANNOTATION) == PUBLIC_ANNOTATION) {
+                        addProxy(reader.getClassName(), originals, classes);
+                    }
+                    classes.putAll(linked);
+                }
+                for (Map.Entry<String, byte[]> each : classes.entrySet()) {
+                    store(out, each.getKey() + ENDING, each.getValue());
                 }
             }
+        }
+    }
+
+    private static byte[] readShortcuts() throws IOException {
+        ClassWriter renamed = new ClassWriter(0);
+        new ClassReader("Shortcuts").accept(new ClassRemapper(renamed, new SimpleRemapper("Shortcuts", Patches.SHORTCUTS)), 0);
+        return renamed.toByteArray();
+    }
+
+    private static void addProxy(String annotation, ClassLoader loader, Map<String, byte[]> classes)
+            throws ReflectiveOperationException {
+        String name = "org/junit/linked/Proxy-" + annotation.replace('/', '-');
+        Method generate = Class.forName("java.lang.reflect.ProxyGenerator")
+                .getDeclaredMethod("generateProxyClass", ClassLoader.class, String.class, List.class, int.class);
+        generate.setAccessible(true);
+        try {
+            Class<?> type = Class.forName(annotation.replace('/', '.'), false, loader);
+            type.getMethods();  // loads the types of its elements
+            int access = Opcodes.ACC_PUBLIC | Opcodes.ACC_FINAL;
+            classes.put(name, (byte[]) generate.invoke(null, loader, name.replace('/', '.'), List.of(type), access));
+        } catch (NoClassDefFoundError optional) {
+            // the JVM can't use this annotation either
         }
     }
 
@@ -109,7 +155,7 @@ final class Lambdas {
         out.write(content);
     }
 
-    /** Returns the rewritten class and the classes of its lambdas, by name; nothing if it has no lambda to link. */
+    /** Returns the class, rewritten if it has lambdas to link, and the classes of these, by name. */
     private static Map<String, byte[]> link(byte[] content, ClassLoader originals) {
         ClassReader reader = new ClassReader(content);
         ClassWriter writer = new ClassWriter(0);
@@ -151,9 +197,7 @@ final class Lambdas {
                 };
             }
         }, 0);
-        if (!classes.isEmpty()) {
-            classes.put(host, writer.toByteArray());
-        }
+        classes.put(host, classes.isEmpty() ? content : writer.toByteArray());
         return classes;
     }
 }

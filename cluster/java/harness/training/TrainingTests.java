@@ -40,6 +40,14 @@ class TrainingTests {
         assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {});
     }
 
+    /** The driver and JUnit need these only for some jobs. */
+    @Test
+    void services() throws Exception {
+        java.util.logging.Logger.getLogger("training").fine("text");
+        ClassLoader.getSystemResource("junit-platform.properties");
+        org.junit.platform.launcher.core.LauncherFactory.create();
+    }
+
     @Test
     void failures() {
         assertAll(() -> fail("text"), () -> assertTrue(false), () -> assertThrows(Error.class, () -> {}));

@@ -33,7 +33,6 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
  * Lists unit tests, runs them, and reports each step in JSON ({@code cluster/java/unit_tests/events.py}).
@@ -57,6 +56,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     /** @param zone returns the default time zone, or null while none is loaded */
     public Driver(Supplier<TimeZone> zone) {
         State.currentZone = zone;
+        Launchers.prepare();
     }
 
     @Override
@@ -74,17 +74,14 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         Protection protection = new Protection();
         if (arguments[0].charAt(0) == '!') {
             protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
-            try {
-                protection.guard(Path.of(arguments[0].substring(1)), select(arguments, '~'));
-                protection.watchHeap();
+        }
+        Map<String, String> settings = readSettings();
+        boolean isPlain = Launchers.isPlain(settings.keySet());
+        try {
+            if (protection.isSealed && (!isPlain || protection.namesTimers || !select(arguments, '$').isEmpty())) {
                 TimerClasses.initialise();
                 Junit4Timeout.patch();
-            } catch (Exception | LinkageError failure) {
-                tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
-                return;
             }
-        }
-        try {
             if (!select(arguments, '#').isEmpty() || !select(arguments, '$').isEmpty()) {
                 protection.secrets = new SecretFiles(select(arguments, '&'), select(arguments, '+'), protection.isSealed);
                 String copies = protection.isSealed ? arguments[0].substring(1) : "";
@@ -94,7 +91,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             tell.accept(new Json("unprepared").text("message", failure.toString()).bytes());
             return;
         }
-        Map<String, String> settings = readSettings();
+        settings.put("junit.jupiter.execution.parallel.enabled", "false");
         if (protection.isSealed) {  // the pruning calls methods of the program's exception before its failure is reported
             settings.put("junit.platform.stacktrace.pruning.enabled", "false");
         }
@@ -110,7 +107,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
                 results.failDiscovery(name, failure);
             }
         }
-        Launcher launcher = LauncherFactory.create();
+        Launcher launcher = Launchers.create(isPlain);
         if (protection.isSealed) {
             tell.accept(new Json("discovers").bytes());
         }
@@ -157,7 +154,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     /** Reads JUnit's settings before any code of the program runs: JUnit itself reads each when it needs it. */
     private static Map<String, String> readSettings() {
         Properties properties = new Properties();
-        try (InputStream file = ClassLoader.getSystemResourceAsStream("junit-platform.properties")) {
+        Module classPath = ClassLoader.getSystemClassLoader().getUnnamedModule();  // the loader would search the JDK too
+        try (InputStream file = classPath.getResourceAsStream("junit-platform.properties")) {
             if (file != null) {
                 properties.load(file);
             }
@@ -171,7 +169,6 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
                 settings.put(name, properties.getProperty(name));
             }
         }
-        settings.put("junit.jupiter.execution.parallel.enabled", "false");
         return settings;
     }
 

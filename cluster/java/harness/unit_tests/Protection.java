@@ -39,6 +39,9 @@ final class Protection {
     /** Whether the tests are protected. */
     boolean isSealed;
 
+    /** Whether a sealed class names a timeout or a class for threads, without which JUnit starts no timer. */
+    boolean namesTimers;
+
     /** Null unless the tests have secret files, or are protected and have jars or class files. */
     SecretFiles secrets;
 
@@ -51,7 +54,9 @@ final class Protection {
     void seal(Path directory, Collection<String> classes, Collection<String> files) {
         isSealed = true;
         try {
-            InternedConstants.keepAll(directory.toFile());
+            for (String constant : InternedConstants.keepAll(directory.toFile())) {
+                namesTimers |= constant.contains("imeout") || constant.startsWith("java/util/concurrent/");
+            }
             for (String name : classes) {
                 Files.delete(directory.resolve(name.replace('.', '/').concat(".class")));
             }
@@ -70,6 +75,7 @@ final class Protection {
                 states.put(path, readState(path));
             }
             awaitTick();
+            watchHeap();
         } catch (IOException failure) {
             throw new UncheckedIOException("can't protect the tests' files", failure);
         }
@@ -96,7 +102,7 @@ final class Protection {
     }
 
     /** Makes a full heap a violation: it silently ends other threads, such as the timer of {@code @Timeout}. */
-    void watchHeap() {
+    private void watchHeap() {
         heapCanary = new SoftReference<>(new Object());
     }
 

@@ -66,7 +66,7 @@ final class Result {
         for (String type : all == null || all.isBlank() ? new String[0] : all.split(",\\s*")) {
             types.add(type.substring(type.lastIndexOf('.') + 1));
         }
-        return qualify(method.getClassName(), id) + "/" + method.getMethodName() + types;
+        return qualify(method.getClassName(), id).concat("/").concat(method.getMethodName()).concat(types.toString());
     }
 
     static String nameOf(String key) {

@@ -88,5 +88,5 @@ def test_the_linkage_of_other_jdks_is_left_as_it_is(tmp_path: Path) -> None:
     for version, patched in (("17.0.1", True), ("18", False), ("", False)):
         kit = jdk(tmp_path / f"jdk-{version}", version)
         build(kit, tmp_path).release()
-        for part in (LINKED, LINKAGE):
-            assert bool(classes_of(kit, tmp_path, part)) is patched, version
+        assert bool(classes_of(kit, tmp_path, LINKED)) is patched, version
+        assert bool(classes_of(kit, tmp_path, LINKAGE)) is bool(version), version

@@ -60,6 +60,17 @@ def test_only_jvms_for_tests_with_junit_get_its_classes(launch):
     assert not uses_junit(launch, "other")
 
 
+@pytest.mark.parametrize(("provider", "is_named"), [("", True), ("org.other.Engine", False)])
+def test_the_engines_are_named_only_if_junit_has_no_other_service(launch, tmp_path, provider, is_named):
+    engine = "org.junit.jupiter.engine.JupiterTestEngine"
+    with zipfile.ZipFile(tmp_path / "libraries/junit5/10-a.jar", "a") as jar:
+        jar.writestr("META-INF/services/org.junit.platform.engine.TestEngine", f"{engine}\n{provider}")
+    assert launch.prepare("")
+    flag = f"-Djavacluster.engines={engine}"
+    assert (flag in launch.class_path(for_program=True, tested_with=["junit5"])) is is_named
+    assert flag not in launch.class_path(for_program=True, tested_with=["junit5", "other"])
+
+
 def test_archived_classes_do_not_hide_those_of_another_library(launch):
     assert not uses_junit(launch, "fork", "junit5")
 

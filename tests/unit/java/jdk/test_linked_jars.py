@@ -72,14 +72,8 @@ def built(tmp_path_factory):
         pytest.skip("this JDK needs no linked jars")
     javac = (kit.javac, *(f"-J{flag}" for flag in QUICK))
     modules = resources.files("cluster.java") / "harness/modules"
-    run(
-        *javac,
-        *access(LAMBDAS),
-        "-d",
-        work / "linker",
-        modules / "Lambdas.java",
-        modules / "LambdaClass.java",
-    )
+    sources = (modules / f"{name}.java" for name in ("Lambdas", "LambdaClass", "Patches", "Shortcuts"))
+    run(*javac, *access(LAMBDAS), "-d", work / "linker", *sources)
     (work / "Sample.java").write_text(SAMPLE)
     run(*javac, "--release", "8", "-d", work / "sample", work / "Sample.java")
     return kit, read_classes(work / "linker"), read_classes(work / "sample")
@@ -100,7 +94,7 @@ def test_linked_lambdas_give_the_same_results_and_signed_jars_stay_unchanged(bui
     linked.release()
     copies = linked.path / tmp_path.name
     with zipfile.ZipFile(copies / jar.name) as copy:
-        assert sum("$$Lambda-" in name for name in copy.namelist()) == LINKED
+        assert sum("Sample" in name and "$$Lambda-" in name for name in copy.namelist()) == LINKED
         assert copy.read("META-INF/MANIFEST.MF") == b"Implementation-Version: 5\n"
     assert (copies / signed.name).read_bytes() == signed.read_bytes()
     before, after = (run(kit.java, "-cp", each, "org.junit.Sample") for each in (jar, copies / jar.name))

@@ -14,7 +14,7 @@ import pytest
 from twisted.logger import LogLevel, capturedLogs, formatEvent
 
 from cluster.java.jdk.artifact_cache import Artifact
-from cluster.java.jdk.compilation import IMAGE, LAMBDAS, LINKED
+from cluster.java.jdk.compilation import IMAGE, LINKAGE
 from cluster.java.jdk.find import Jdk, find
 from cluster.java.jdk.harness import build, classes_of
 from cluster.java.jdk.modules_image import modules_of, prepare
@@ -117,7 +117,7 @@ def test_it_has_all_that_jlink_puts_into_one(tmp_path: Path, monkeypatch: pytest
         pytest.skip("jlink needs the JDK's jmods")
     build(kit, tmp_path).release()
     listed = []
-    for missing in ({LINKED, LAMBDAS}, {LINKED, LAMBDAS, IMAGE}):
+    for missing in ({LINKAGE}, {LINKAGE, IMAGE}):
 
         def remaining(kit: Jdk, directory: Path, part: str, missing: set[str] = missing) -> dict[str, bytes]:
             return {} if part in missing else classes_of(kit, directory, part)
