@@ -5,12 +5,13 @@ import json
 import sys
 from contextlib import ExitStack, contextmanager
 from datetime import UTC, datetime, timedelta
+from http.client import HTTPResponse
 from itertools import product
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from click.testing import CliRunner
-from urllib3 import HTTPResponse
 
 from twisted.internet.defer import execute, fail
 from twisted.internet.task import Clock
@@ -22,7 +23,8 @@ from cluster.client import transport
 from cluster.client.calls import Call
 from cluster.client.encoding import build_headers
 from cluster.client.exercises import Link, StudentClient
-from cluster.client.retry import Attempts, Gateways, Retry
+from cluster.client.retry import Gateways, Retry
+from cluster.client.sender import Sender
 from cluster.errors import StorageError
 from cluster.teaching.exercise_server.service import first_arrivals
 from cluster.teaching.exercise_server.service.first_arrivals import (
@@ -209,7 +211,7 @@ def test_invented_links_at_a_starting_gateway_prove_nothing_and_displace_nobody(
 def hand_in_draft(link, _folder):
     body = json.dumps({"draft": {"revision": "a", **WORK}}).encode()
     call = Call("POST", DRAFT, object, build_headers(link.credential), body)
-    transport.send(call, Attempts(Gateways(link.gateway), Retry()), 1)
+    Sender(Gateways(link.gateway), Retry()).send(call)
 
 
 def hand_in_by_client(link, _folder):
@@ -262,7 +264,11 @@ def test_work_stays_punctual_after_a_restart_and_at_another_gateway(
             world.wait(20)
             replace_gateway(world, tmp_path if is_restart else None)
             headers = {} if is_restart else headers
-        yield HTTPResponse(io.BytesIO(body), headers, response.code, preload_content=False)
+        head = "".join(f"{name}: {value}\r\n" for name, value in headers.items())
+        data = io.BytesIO(f"HTTP/1.0 {response.code} \r\n{head}\r\n".encode() + body)
+        stream = HTTPResponse(SimpleNamespace(makefile=lambda _mode: data))
+        stream.begin()
+        yield stream
 
     monkeypatch.setattr(transport, "open_stream", open_stream)
     hand_in(Link("http://gateway", world.id, world.first), tmp_path / "work")
