@@ -8,11 +8,12 @@ from typing import Any, Generic, TypeVar
 import attrs
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.errors import StorageError
+from cluster.timer import Timer
 
 T = TypeVar("T")
 
@@ -59,7 +60,7 @@ class ClaimLoop(Generic[T]):
         self._key = key
         self._retry_s = retry_s
         self._in_progress: dict[Hashable, tuple[T, Deferred[None]]] = {}
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self._is_claiming = self._is_woken = False
         self.is_running = False
 
@@ -70,7 +71,7 @@ class ClaimLoop(Generic[T]):
     def stop(self) -> None:
         """Cancel the items in progress."""
         self.is_running = False
-        self._schedule(None)
+        self._timer.cancel()
         for _item, processing in list(self._in_progress.values()):
             processing.cancel()
 
@@ -112,7 +113,6 @@ class ClaimLoop(Generic[T]):
             self._log.failure("internal error in a queue of the store", failure)
 
     def _schedule(self, delay_s: float | None) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
         if self.is_running and delay_s is not None:
-            self._timer = self._clock.callLater(delay_s, self.wake)
+            self._timer.set(delay_s, self.wake)

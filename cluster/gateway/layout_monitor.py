@@ -11,7 +11,6 @@ import msgspec
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
-from twisted.internet.task import LoopingCall
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 from twisted.web.iweb import IAgent, IResponse
@@ -22,6 +21,7 @@ from cluster.core.events import LayoutObserved
 from cluster.core.health.database import HostReport, assess_hosts, assess_standbys
 from cluster.errors import RemoteProtocolError
 from cluster.response_body import read_body
+from cluster.timer import Timer
 from cluster.wire.layout_health import DatabaseHealth
 
 POLL_S = 5.0
@@ -99,18 +99,16 @@ class LayoutMonitor:
         self._failures = dict.fromkeys(self._reports, 0)
         self._requests: dict[str, Deferred[None]] = {}
         self._logged_faults: set[str] = set()
-        self._loop = LoopingCall(self._poll)
-        self._loop.clock = clock
+        self._timer = Timer(clock)
 
     def start(self) -> None:
         """Begin to poll; the core must be running."""
         self._publish()
-        self._loop.start(POLL_S)
+        self._timer.repeat(POLL_S, self._poll)
 
     def stop(self) -> None:
         """Stop polling, and abort the requests in flight."""
-        if self._loop.running:
-            self._loop.stop()
+        self._timer.close()
         for request in list(self._requests.values()):
             request.cancel()
 
@@ -138,7 +136,7 @@ class LayoutMonitor:
     def _on_request_ended(self, _result: None, name: str) -> None:
         """Publish only whole rounds: roles and lags compare the reports with each other."""
         del self._requests[name]
-        if not self._requests and self._loop.running:
+        if not self._requests and not self._timer.is_closed:
             self._log_changes(self._publish())
 
     def _publish(self) -> DatabaseHealth | None:

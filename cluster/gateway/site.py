@@ -56,7 +56,7 @@ class GatewaySite(NodeSite):
     """The endpoints of every node, and those that only a gateway has, such as `POST /compileandrun`.
 
     Attributes:
-        origins: the web pages that may call them; for `server.site.make_site`.
+        origins: the web pages that may call them; for `server.site.BoundedSite`.
         extensions: the further applications that it serves.
     """
 

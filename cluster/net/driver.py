@@ -8,11 +8,10 @@ from __future__ import annotations
 
 from collections import Counter, deque
 from collections.abc import Callable
-from typing import Protocol
 
 import attrs
 
-from twisted.internet.defer import Deferred, maybeDeferred
+from twisted.internet.defer import maybeDeferred
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
@@ -42,13 +41,13 @@ from cluster.core.effects import (
     StreamProgress,
     SuspendRun,
 )
-from cluster.core.events import Address, ChannelId, Event, LoopLagged, Persisted, PersistFailed, RunFinished
-from cluster.core.record import Record
-from cluster.core.shared.time_ledger import Loss
-from cluster.ids import NodeId
+from cluster.core.events import Event, LoopLagged, Persisted, PersistFailed, RunFinished
+from cluster.core.node import NodeCore
 from cluster.net.clock import now
-from cluster.wire.jobs import Job, JobResult, Verdict
-from cluster.wire.messages import Datagram, Feed, Frame
+from cluster.net.disk.state_file import RecordStore
+from cluster.net.tls.connections import Channels
+from cluster.net.udp.socket import DatagramPort
+from cluster.wire.jobs import JobResult, Verdict
 
 LAG_THRESHOLD_S = 0.05
 """A timer later than this is reported to the core, which is then slower to suspect other nodes (G4)."""
@@ -59,92 +58,19 @@ TICK_GAP_MIN_S = 0.001
 ERROR_PAUSE_S = 0.1
 """Delay until the next tick after the core raised an exception."""
 
+NOT_STARTED = JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")
 
-class Core(Protocol):
-    """Interface of the core that the driver runs: `core.node.NodeCore`."""
-
-    def start(self, now: float) -> Effects:
-        """Start the core."""
-
-    def receive(self, event: Event, now: float) -> Effects:
-        """Handle an event."""
-
-    def tick(self, now: float) -> Effects:
-        """Handle an expired deadline."""
-
-    def next_deadline(self) -> float | None:
-        """Return when `tick` must be called next; None if there is no deadline."""
-
-
-class DatagramAdapter(Protocol):
-    """Performs `SendDatagram` and `SendDatagramToAddress`."""
-
-    def send(self, to: NodeId, message: Datagram) -> None:
-        """Send a message; a network failure is never raised."""
-
-    def send_to_address(self, to: NodeId, address: Address, message: Datagram) -> None:
-        """Send a message to this address, wherever the node is known to be."""
-
-
-class ChannelAdapter(Protocol):
-    """Performs `SendFrame`, `Dial`, `StopDialling`, `CloseChannel` and `CheckLink`."""
-
-    def send(self, channel: ChannelId, frame: Frame) -> None:
-        """Send a frame; it is dropped if the channel is closed."""
-
-    def dial(self, to: NodeId) -> None:
-        """Keep a channel to this node open."""
-
-    def stop_dialling(self, reason: str) -> None:
-        """Close the dialled channel, and keep it closed."""
-
-    def close(self, channel: ChannelId, reason: str) -> None:
-        """Close any channel."""
-
-    def check_link(self, peer: NodeId) -> None:
-        """Try one TLS handshake with a peer."""
-
-
-class StoreAdapter(Protocol):
-    """Performs `Persist`."""
-
-    def write(self, record: Record) -> Deferred[None]:
-        """Make a record durable, in the order of the calls."""
-
-
-class RunAdapter(Protocol):
-    """Performs the effects that concern runs."""
-
-    def start(self, job: Job, remaining_s: float) -> None:
-        """Compile and run a job."""
-
-    def stop(self, job: str) -> None:
-        """Stop a job now."""
-
-    def resend_progress(self, job: str) -> None:
-        """Send a job's live output again, from its beginning."""
-
-    def feed(self, feed: Feed) -> None:
-        """Pass input or a command to an interactive job."""
-
-    def resume(self, job: str) -> None:
-        """Continue a job that has a slot again."""
-
-    def suspend(self, job: str) -> None:
-        """Stop an interactive job until it has a slot again."""
-
-    def extend(self, job: str, cause: Loss, seconds: float) -> None:
-        """Postpone a job's deadline."""
+RunEffect = StartRun | StopRun | ResendProgress | FeedRun | ResumeRun | SuspendRun | ExtendRun
 
 
 @attrs.frozen
 class Adapters:
     """The objects and functions that perform the core's effects."""
 
-    datagrams: DatagramAdapter
-    channels: ChannelAdapter
-    store: StoreAdapter
-    runs: RunAdapter
+    datagrams: DatagramPort
+    channels: Channels
+    store: RecordStore
+    perform_run_effect: Callable[[RunEffect], None]
     respond: Callable[[Respond], None]
     log: Callable[[Log], None]
     on_stopped: Callable[[], None]
@@ -164,7 +90,7 @@ class Driver:
     _log = Logger()
 
     def __init__(
-        self, core: Core, reactor: IReactorTime, adapters: Adapters, *, lag_s: float = LAG_THRESHOLD_S
+        self, core: NodeCore, reactor: IReactorTime, adapters: Adapters, *, lag_s: float = LAG_THRESHOLD_S
     ) -> None:
         """Nothing happens before `start`; a timer later than `lag_s` is reported to the core."""
         self.lag_s = 0.0
@@ -262,20 +188,22 @@ class Driver:
                 adapters.log(effect)
             case SendDatagramToAddress(to, address, message):
                 adapters.datagrams.send_to_address(to, address, message)
-            case SendFrame() | Dial() | StopDialling() | CloseChannel() | CheckLink():
-                self._perform_channel_effect(effect)
+            case SendFrame(channel, frame):
+                adapters.channels.send(channel, frame)
+            case Dial(to):
+                adapters.channels.dial(to)
+            case StopDialling(reason):
+                adapters.channels.stop_dialling(reason)
+            case CloseChannel(channel, reason):
+                adapters.channels.close(channel, reason)
+            case CheckLink(peer):
+                adapters.channels.check_link(peer)
             case Persist():
                 self._persist(effect)
-            case (
-                StartRun()
-                | StopRun()
-                | ResendProgress()
-                | FeedRun()
-                | ResumeRun()
-                | SuspendRun()
-                | ExtendRun()
-            ):
-                self._perform_run_effect(effect)
+            case StartRun():
+                self._start_run(effect)
+            case StopRun() | ResendProgress() | FeedRun() | ResumeRun() | SuspendRun() | ExtendRun():
+                adapters.perform_run_effect(effect)
             case Respond():
                 adapters.respond(effect)
             case StreamProgress():
@@ -286,22 +214,6 @@ class Driver:
                 adapters.report_prolonged(effect)
             case Stopped():
                 adapters.on_stopped()
-
-    def _perform_channel_effect(
-        self, effect: SendFrame | Dial | StopDialling | CloseChannel | CheckLink
-    ) -> None:
-        channels = self._adapters.channels
-        match effect:
-            case SendFrame(channel, frame):
-                channels.send(channel, frame)
-            case Dial(to):
-                channels.dial(to)
-            case StopDialling(reason):
-                channels.stop_dialling(reason)
-            case CloseChannel(channel, reason):
-                channels.close(channel, reason)
-            case CheckLink(peer):
-                channels.check_link(peer)
 
     def _persist(self, effect: Persist) -> None:
         """Write the record, and perform the effects in `then` only once it is durable (N4)."""
@@ -323,31 +235,12 @@ class Driver:
         writing.addCallbacks(on_durable, on_failure)
         writing.addErrback(lambda failure: self._log.failure("after a write", failure))
 
-    def _perform_run_effect(
-        self, effect: StartRun | StopRun | ResendProgress | FeedRun | ResumeRun | SuspendRun | ExtendRun
-    ) -> None:
-        match effect:
-            case StartRun(job, remaining_s):
-                self._start_run(job, remaining_s)
-            case StopRun(job_id):
-                self._adapters.runs.stop(job_id)
-            case ResendProgress(job_id):
-                self._adapters.runs.resend_progress(job_id)
-            case FeedRun(feed):
-                self._adapters.runs.feed(feed)
-            case ResumeRun(job_id):
-                self._adapters.runs.resume(job_id)
-            case SuspendRun(job_id):
-                self._adapters.runs.suspend(job_id)
-            case ExtendRun(job_id, cause, seconds):
-                self._adapters.runs.extend(job_id, cause, seconds)
-
-    def _start_run(self, job: Job, remaining_s: float) -> None:
+    def _start_run(self, effect: StartRun) -> None:
         try:
-            self._adapters.runs.start(job, remaining_s)
+            self._adapters.perform_run_effect(effect)
         except Exception:
             # `RunFinished` must always follow a `StartRun`, or its slot would be lost for good.
-            self.feed(RunFinished(job.id, JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")))
+            self.feed(RunFinished(effect.job.id, NOT_STARTED))
             raise
 
     def _measure_lag(self) -> None:

@@ -12,8 +12,7 @@ from cluster.config import NodeConfig
 from cluster.errors import EnvironmentFault
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.routes.root import RootResource
-from cluster.gateway.server.connection import CountResponse
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite, CountResponse
 from cluster.ids import Role
 from cluster.net.clock import unix_seconds
 from cluster.net.fd_limits import limit_gateway_settings
@@ -49,16 +48,16 @@ class HttpServer:
         self._reactor = reactor
         self._is_gateway = config.me.role is Role.GATEWAY
         self._port: IListeningPort | None = None
-        self.site = make_site(
+        self.site = BoundedSite(
             resource,
             settings=limit_gateway_settings(config),
             reactor=reactor,
             count_response=count_response,
-            check_early=resource.check_early,
-            refuse_body=resource.refuse_body,
+            check_early=resource.site.check_early,
+            refuse_body=resource.site.refuse_body,
             origins=origins,
         )
-        self.site.log_reply = resource.log_reply
+        self.site.log_reply = resource.site.unavailable_log.record
         self.certificate: HttpsCertificate | None = None
         if self._is_gateway and config.gateway.tls_certificate_file:
             self._enable_https(HttpsCertificate(config.gateway, unix_seconds), log)

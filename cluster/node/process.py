@@ -62,7 +62,7 @@ from cluster.limits import JOINED_MAX
 from cluster.net.clock import now, unix_seconds
 from cluster.net.disk.drain_mark import DrainMark
 from cluster.net.disk.state_file import RecordStore
-from cluster.net.driver import Adapters, Driver, RunAdapter
+from cluster.net.driver import Adapters, Driver, RunEffect
 from cluster.net.fd_limits import (
     count_joined_channels,
 )
@@ -81,7 +81,7 @@ from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
 from cluster.node.http_server import SOCKET_NAME, HttpServer
 from cluster.node.member_reload import explain_risk, list_other_changes, merge_members
-from cluster.node.run_adapters import JavaRunAdapter, NoRunAdapter
+from cluster.node.run_adapters import JavaRunAdapter, refuse_run_effect
 from cluster.node.self_checks import SelfChecks
 from cluster.node.status_line import describe_node
 from cluster.telemetry.logs import RECEIVED, SENT, LogObserver, NodeLogs
@@ -324,14 +324,14 @@ class Node:
         return build_endpoints(self._reactor, peers, find_address, source)
 
     def _create_driver(self, store: RecordStore) -> Driver:
-        runs: RunAdapter = NoRunAdapter()
+        perform: Callable[[RunEffect], None] = refuse_run_effect
         if self._java is not None:
-            runs = JavaRunAdapter(self._reactor, self._java.runner, self._checks, self._feed)
+            perform = JavaRunAdapter(self._reactor, self._java.runner, self._checks, self._feed).perform
         adapters = Adapters(
             datagrams=self._datagrams,
             channels=self._channels,
             store=store,
-            runs=runs,
+            perform_run_effect=perform,
             respond=self._respond,
             log=lambda effect: self._logs.write(effect.level, effect.text),
             on_stopped=self._on_core_stopped,

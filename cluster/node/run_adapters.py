@@ -1,4 +1,4 @@
-"""The driver's adapters for the effects that concern runs: one for workers, one for nodes without Java."""
+"""The driver's adapter for the effects that concern runs."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
+from cluster.core import effects
 from cluster.core.events import Event, RunFinished, RunNotStarted
-from cluster.core.shared.time_ledger import Loss
+from cluster.net.driver import NOT_STARTED, RunEffect
 from cluster.node.host_pauses import HostPauses
 from cluster.node.self_checks import SelfChecks
 from cluster.node.supervised_runs import SupervisedRuns
-from cluster.wire.jobs import Job, JobResult, Verdict
-from cluster.wire.messages import Feed
+from cluster.wire.jobs import Job, JobResult
 
 if TYPE_CHECKING:
     from cluster.java.runner import JavaRunner
@@ -35,6 +35,25 @@ class JavaRunAdapter:
         self._feed_core = feed_core
         self._runs = SupervisedRuns(clock, self._run_once, HostPauses(clock))
 
+    def perform(self, effect: RunEffect) -> None:
+        match effect:
+            case effects.StartRun(job, remaining_s):
+                self.start(job, remaining_s)
+            case effects.StopRun(job_id):
+                self._runs.stop(job_id)
+                self._runner.cancel(job_id)
+            case effects.ResendProgress(job_id):
+                self._runner.repeat(job_id)
+            case effects.FeedRun(feed):
+                self._runner.feed(feed)
+            case effects.ResumeRun(job_id):
+                self._runner.resume(job_id)
+            case effects.SuspendRun(job_id):
+                self._runner.suspend(job_id)
+            case effects.ExtendRun(job_id, cause, seconds):
+                self._runs.extend(job_id, seconds)
+                self._runner.extend(job_id, cause, seconds)
+
     def start(self, job: Job, remaining_s: float) -> None:
         """Compile and run a job, and report its end to the core."""
 
@@ -47,65 +66,12 @@ class JavaRunAdapter:
     def _report_failure(self, failure: Failure) -> JobResult:
         """Turn an unexpected error into a result, without which the core would never free the slot."""
         self._log.failure("internal error while a job started", failure)
-        return JobResult(Verdict.INTERNAL_ERROR, "the run could not be started")
+        return NOT_STARTED
 
     def _run_once(self, job: Job, remaining_s: float) -> Deferred[JobResult | None]:
         return self._checks.supervise(job, lambda: self._runner.run(job, remaining_s))
 
-    def stop(self, job: str) -> None:
-        """Stop a job now."""
-        self._runs.stop(job)
-        self._runner.cancel(job)
 
-    def resend_progress(self, job: str) -> None:
-        """Send a job's live output again from the beginning."""
-        self._runner.repeat(job)
-
-    def feed(self, feed: Feed) -> None:
-        """Pass input or a command to an interactive job."""
-        self._runner.feed(feed)
-
-    def resume(self, job: str) -> None:
-        """Continue an interactive job that has a slot again."""
-        self._runner.resume(job)
-
-    def suspend(self, job: str) -> None:
-        """Stop an interactive job until it has a slot again."""
-        self._runner.suspend(job)
-
-    def extend(self, job: str, cause: Loss, seconds: float) -> None:
-        """Postpone a job's deadline."""
-        self._runs.extend(job, seconds)
-        self._runner.extend(job, cause, seconds)
-
-
-class NoRunAdapter:
-    """Fails on every effect: the core of a gateway never runs a job, so a call is a bug."""
-
-    def start(self, job: Job, remaining_s: float) -> None:
-        """Fail: a gateway runs no jobs."""
-        raise AssertionError(f"a gateway was told to run job {job.id} ({remaining_s} s)")
-
-    def stop(self, job: str) -> None:
-        """Fail: a gateway has no job to stop."""
-        raise AssertionError(f"a gateway was told to stop job {job}")
-
-    def resend_progress(self, job: str) -> None:
-        """Fail: a gateway has no job with live output."""
-        raise AssertionError(f"a gateway was told to repeat the progress of job {job}")
-
-    def feed(self, feed: Feed) -> None:
-        """Fail: a gateway has no job that takes input."""
-        raise AssertionError(f"a gateway was told to feed job {feed.job}")
-
-    def resume(self, job: str) -> None:
-        """Fail: a gateway has no job to resume."""
-        raise AssertionError(f"a gateway was told to resume job {job}")
-
-    def suspend(self, job: str) -> None:
-        """Fail: a gateway has no job to suspend."""
-        raise AssertionError(f"a gateway was told to suspend job {job}")
-
-    def extend(self, job: str, cause: Loss, seconds: float) -> None:
-        """Fail: a gateway has no job to extend."""
-        raise AssertionError(f"a gateway was told to extend job {job} by {seconds} s of {cause.name}")
+def refuse_run_effect(effect: RunEffect) -> None:
+    """Stand in for the adapter on a gateway, whose core never runs a job."""
+    raise AssertionError(f"a gateway got the effect {type(effect).__name__}")

@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from twisted.internet.defer import Deferred, succeed
-from twisted.internet.task import LoopingCall
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.core.events import DiskTimed, FaultChanged
 from cluster.net.disk.periodic_check import RETRY_S, PeriodicCheck, RunInThread
 from cluster.net.disk.write_check import check_writable
+from cluster.timer import Timer
 from cluster.wire.health import Cause
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 
@@ -66,8 +66,7 @@ class SelfChecks:
         self._jdks = jdks
         self._store_status = store_status
         self._store_error = ""
-        self._store_poll = LoopingCall(self._poll_store)
-        self._store_poll.clock = reactor
+        self._store_poll = Timer(reactor)
         self._disk_check = PeriodicCheck(
             reactor,
             f"the disk of {state_directory}",
@@ -87,7 +86,7 @@ class SelfChecks:
         """Begin the periodic checks."""
         self._disk_check.check_now()
         if self._jdks is None:
-            self._store_poll.start(RETRY_S, now=False)
+            self._store_poll.repeat(RETRY_S, self._poll_store)
         else:
             self.check_jdks()
 
@@ -99,8 +98,7 @@ class SelfChecks:
         """End the checks."""
         self._disk_check.stop()
         self._jdk_check.stop()
-        if self._store_poll.running:
-            self._store_poll.stop()
+        self._store_poll.close()
 
     def supervise(
         self, job: Job, run: Callable[[], Deferred[JobResult | None]]

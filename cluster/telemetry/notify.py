@@ -10,8 +10,9 @@ import os
 import socket
 from collections.abc import Callable, Iterable, Mapping
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
-from twisted.internet.task import LoopingCall
+from twisted.internet.interfaces import IReactorTime
+
+from cluster.timer import Timer
 
 FIRST_KEPT = 3
 """The first descriptor that a service manager hands over (sd_listen_fds)."""
@@ -31,10 +32,9 @@ class Notifier:
 
     def __init__(self, address: str, watchdog_s: float | None, clock: IReactorTime) -> None:
         """Send to `address`: a path, `@name` for an abstract socket, or empty without a service manager."""
-        self._clock = clock
         self._every = None if watchdog_s is None else watchdog_s / 2
-        self._feeding: IDelayedCall | None = None
-        self._status_loop: LoopingCall | None = None
+        self._feeding = Timer(clock)
+        self._status_timer = Timer(clock)
         self._socket: socket.socket | None = None
         self._address = f"\0{address[1:]}" if address.startswith("@") else address
         self.failures = 0
@@ -54,8 +54,8 @@ class Notifier:
     def ready(self) -> None:
         """Report that the ports are bound, and feed the watchdog from now on."""
         self._send("READY=1")
-        if self._socket is not None and self._every is not None and self._feeding is None:
-            self._feed()
+        if self._socket is not None and self._every is not None and not self._feeding.is_set:
+            self._feeding.repeat(self._every, lambda: self._send("WATCHDOG=1"))
 
     def stopping(self) -> None:
         """Report that the node drains. The watchdog is fed on until `close`."""
@@ -67,11 +67,8 @@ class Notifier:
 
     def report_status(self, describe: Callable[[], str]) -> None:
         """Keep the status line current until `close`. Without a service manager, `describe` is not called."""
-        if self._socket is None:
-            return
-        self._status_loop = LoopingCall(lambda: self.status(describe()))
-        self._status_loop.clock = self._clock
-        self._status_loop.start(STATUS_INTERVAL_S)
+        if self._socket is not None:
+            self._status_timer.repeat(STATUS_INTERVAL_S, lambda: self.status(describe()))
 
     def keep(self, name: str, descriptor: int) -> None:
         """Have the manager hold a socket until the next start, so that no client is refused in between."""
@@ -84,20 +81,13 @@ class Notifier:
 
     def close(self) -> None:
         """Stop feeding the watchdog, and close the socket: nothing is sent any more."""
-        if self._status_loop is not None and self._status_loop.running:
-            self._status_loop.stop()
+        if self._status_timer.is_set:
+            self._status_timer.close()
             self.status("")  # systemd would show the last line for the stopped service
-        if self._feeding is not None and self._feeding.active():
-            self._feeding.cancel()
-        self._feeding = None
+        self._feeding.close()
         if self._socket is not None:
             self._socket.close()
             self._socket = None
-
-    def _feed(self) -> None:
-        assert self._every is not None  # noqa: S101 (for the type checker: checked by `ready`)
-        self._feeding = self._clock.callLater(self._every, self._feed)
-        self._send("WATCHDOG=1")
 
     def _send(self, message: str, ancillary: Iterable[tuple[int, int, array.array[int]]] = ()) -> None:
         if self._socket is None:

@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.effects import Respond
 from cluster.core.shared.private_text import PRIVATE
+from cluster.timer import Timer
 from cluster.wire.jobs import Refusal, RefusalReason, Verdict
 
 EVERY_S = 60.0
@@ -30,11 +31,10 @@ class RefusalReport:
     """
 
     def __init__(self, clock: IReactorTime, log: Callable[[str], None]) -> None:
-        self._clock = clock
         self._log = log
         self._counts: Counter[str] = Counter()
         self._last = ""
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
 
     def answered(self, answer: Respond) -> None:
         """Count a response, unless it reports how the program itself ended."""
@@ -54,22 +54,21 @@ class RefusalReport:
             else result.verdict is Verdict.INTERNAL_ERROR
         )
         message = f"{PRIVATE if private else ' '}{result.message}"
-        if self._timer is None:
+        if not self._timer.is_set:
             self._log(f"job {answer.job[:8]} {kind}:{message}")
-            self._timer = self._clock.callLater(EVERY_S, self._tell)
+            self._timer.set(EVERY_S, self._tell)
         else:
             self._counts[kind] += 1
             self._last = message
 
     def close(self) -> None:
         """Log what was counted, and leave no timer."""
-        if self._timer is not None:
-            self._timer.cancel()
-            self._timer = None
-            self._sum_up()
+        self._timer.cancel()
+        self._sum_up()
 
     def _tell(self) -> None:
-        self._timer = self._clock.callLater(EVERY_S, self._tell) if self._counts else None
+        if self._counts:
+            self._timer.set(EVERY_S, self._tell)
         self._sum_up()
 
     def _sum_up(self) -> None:

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
+
+from cluster.timer import Timer
 
 FIRST_S = 3.0
 """Seconds from the start to the first step that is published."""
@@ -32,12 +34,11 @@ class StartReport:
     def __init__(
         self, clock: IReactorTime, log: Callable[[str], None], publish: Callable[[str], None]
     ) -> None:
-        self._clock = clock
         self._log = log
         self._publish = publish
         self._logged: set[str] = set()
         self._published = ""
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self.text = ""
 
     def step(self, name: str, how_far: str) -> None:
@@ -49,11 +50,11 @@ class StartReport:
         if name not in self._logged:
             self._logged |= {name, self.text}
             self._log(self.text)
-        if self._timer is None:
-            self._timer = self._clock.callLater(FIRST_S, self._tell)
+        if not self._timer.is_set:
+            self._timer.set(FIRST_S, self._tell)
 
     def _tell(self) -> None:
-        self._timer = self._clock.callLater(EVERY_S, self._tell)
+        self._timer.set(EVERY_S, self._tell)
         if self.text not in self._logged:
             self._logged.add(self.text)
             self._log(self.text)
@@ -62,9 +63,7 @@ class StartReport:
             self._publish(self.text)
 
     def _end(self) -> None:
-        if self._timer is not None:
-            self._timer.cancel()
-            self._timer = None
+        self._timer.cancel()
         self.text = ""
         self._logged.clear()
         if self._published:

@@ -17,7 +17,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.effects import Respond
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.fuzz.bodies import BYTES_MAX, JOBE, JUDGE0, PISTON, SOURCE, V1
 from tests.fuzz.target import Target, require
 from tests.support.fake_gateway import Gateway, returned
@@ -91,13 +91,13 @@ def connection(data: bytes) -> None:
 def _connection(gateway: Gateway, logged: _Logged, data: bytes, held_max: int) -> None:
     gateway.events.clear()
     gateway.observer.responses.clear()
-    site = make_site(
+    site = BoundedSite(
         gateway.resource,
         _SETTINGS,
         gateway.clock,
         gateway.observer.responded,
-        gateway.resource.check_early,
-        gateway.resource.refuse_body,
+        gateway.resource.site.check_early,
+        gateway.resource.site.refuse_body,
         gateway.resource.site.origins,
     )
     one = Connection(site, _ClosableTransport(), IPv4Address("TCP", "127.0.0.1", 1))

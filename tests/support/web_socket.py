@@ -6,14 +6,14 @@ from wsproto import ConnectionType, WSConnection, events
 
 from twisted.internet.address import IPv4Address
 
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.http_connection import Connection
 
 
 def site_of(gateway):
     resource = gateway.resource
-    checks = (resource.check_early, resource.refuse_body, resource.site.origins)
-    return make_site(resource, gateway.settings, gateway.clock, gateway.observer.responded, *checks)
+    checks = (resource.site.check_early, resource.site.refuse_body, resource.site.origins)
+    return BoundedSite(resource, gateway.settings, gateway.clock, gateway.observer.responded, *checks)
 
 
 class WebSocketClient:

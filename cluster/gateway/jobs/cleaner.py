@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.waits import Wait, shorten_waits
+from cluster.timer import Timer
 
 EVERY_S = 60.0
 
@@ -25,11 +26,9 @@ class Cleaner:
     ) -> None:
         """`utc` returns Unix time. Each round also shortens the `waits` that a clock has stranded."""
         self._store = store
-        self._clock = clock
         self._utc = utc
         self._waits = waits
-        self._next: IDelayedCall | None = None
-        self._stopped = False
+        self._next = Timer(clock)
 
     def start(self) -> None:
         """Purge one batch, and schedule the next."""
@@ -45,13 +44,10 @@ class Cleaner:
         self._store.do(clean).addCallbacks(self._done, self._failed)
 
     def stop(self) -> None:
-        self._stopped = True
-        if self._next is not None and self._next.active():
-            self._next.cancel()
+        self._next.close()
 
     def _done(self, number: int) -> None:
-        if not self._stopped:
-            self._next = self._clock.callLater(0.0 if number else EVERY_S, self.start)
+        self._next.set(0.0 if number else EVERY_S, self.start)
 
     def _failed(self, failure: Failure) -> None:
         self._log.error("old jobs can't be deleted: {why}", why=failure.getErrorMessage())

@@ -20,7 +20,7 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import CancelledError, Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
@@ -41,6 +41,7 @@ from cluster.gateway.store.records import ClaimedJob, JobSpec
 from cluster.gateway.store.retries import RETRY_S, RetryingWriter
 from cluster.gateway.store.work_queue import BATCH_MAX
 from cluster.limits import MIB, WAIT_MAX_S
+from cluster.timer import Timer
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, TestVerdict, Verdict
 
 TENANT = "@jobs"
@@ -203,7 +204,8 @@ class Dispatcher:
         """False while the queue is known to be empty, so that a job's end causes no claim."""
         self._limits = _ClaimLimits(0, 0, {}, {})
         """The store's thread reads them when the claim begins, as more jobs may have ended by then."""
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
+        self._wakes_at = 0.0
 
     def __len__(self) -> int:
         """How many jobs the core has, or had until a moment ago."""
@@ -216,8 +218,7 @@ class Dispatcher:
 
     def stop(self) -> None:
         self._running = False
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
 
     def wake(self) -> None:
         """Send more jobs if some are queued and there is capacity."""
@@ -452,13 +453,9 @@ class Dispatcher:
 
     def _call_at(self, when: float) -> None:
         """Wake at that time at the latest."""
-        if not self._running:
-            return
-        if self._timer is not None and self._timer.active():
-            if self._timer.getTime() <= when:
-                return
-            self._timer.cancel()
-        self._timer = self._clock.callLater(max(0.0, when - self._clock.seconds()), self.wake)
+        if self._running and not (self._timer.is_set and self._wakes_at <= when):
+            self._wakes_at = when
+            self._timer.set(max(0.0, when - self._clock.seconds()), self.wake)
 
 
 # Counts the jobs that end sooner than the store can replace them, such as cached jobs.

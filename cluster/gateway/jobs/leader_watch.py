@@ -6,8 +6,10 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from twisted.internet.defer import CancelledError, Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.python.failure import Failure
+
+from cluster.timer import Timer
 
 GRACE_S = 10.0
 """Seconds without a leader after which work is returned. An ordinary election takes less."""
@@ -35,7 +37,7 @@ class LeaderWatch:
         self._clock = clock
         self._lost_at: float | None = None
         self._held: dict[Deferred[Any], None] = {}
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
 
     @property
     def may_claim(self) -> bool:
@@ -44,7 +46,7 @@ class LeaderWatch:
     def start(self, has_leader: Callable[[], bool]) -> None:
         """Check now, and schedule the next check."""
         is_connected = has_leader()
-        self._timer = self._clock.callLater(POLL_S if is_connected else SEARCH_S, self.start, has_leader)
+        self._timer.set(POLL_S if is_connected else SEARCH_S, self.start, has_leader)
         if not is_connected:
             self._handle_absence()
         elif self._lost_at is not None:
@@ -53,8 +55,7 @@ class LeaderWatch:
                 call()
 
     def stop(self) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
 
     def hold(self, work: Deferred[T]) -> Deferred[T]:
         """Let claimed work fail with `LeaderLost` once there has been no leader for `GRACE_S`."""

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from typing import TypeVar
+from collections.abc import Sequence
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
@@ -14,6 +13,7 @@ from cluster.errors import StorageError
 from cluster.gateway.jobs.shared_jobs import SharedJobs
 from cluster.gateway.store.engine import SharedEngine, Topic
 from cluster.gateway.store.lanes import AsyncStore
+from cluster.timer import Timer
 
 RENEW_S = 2.0
 """Seconds between two renewals; a lease lasts five times as long."""
@@ -23,8 +23,6 @@ HEAD_START_S = 0.05
 
 POLL_S = 1.0
 """Seconds between two queries for the jobs that somebody waits for here."""
-
-T = TypeVar("T")
 
 
 class Leases:
@@ -38,50 +36,35 @@ class Leases:
         self._store = store
         self._engine = engine
         self._jobs = jobs
-        self._clock = clock
-        self._timers: dict[Callable[[], None], IDelayedCall] = {}
-        self._stopped = False
+        self._renewals = Timer(clock)
+        self._polls = Timer(clock)
+        self._head_start = Timer(clock)
 
     def start(self) -> None:
         self._store.subscribe(Topic.QUEUED, self._on_queued_elsewhere)
-        self._renew()
-        self._poll()
+        self._renewals.repeat(RENEW_S, self._renew)
+        self._polls.repeat(POLL_S, self._poll)
 
     def stop(self) -> None:
         """Stop renewing: when the lease expires, other gateways take over the remaining jobs."""
-        self._stopped = True
-        for call in self._timers.values():
-            if call.active():
-                call.cancel()
+        for timer in (self._renewals, self._polls, self._head_start):
+            timer.close()
 
-    def _renew(self) -> None:
+    def _renew(self) -> Deferred[None]:
         renewed = self._store.do(lambda _database: self._engine.renew())
         # Renewing may have requeued the jobs of a dead gateway.
-        self._then(renewed, lambda _done: self._jobs.wake(), self._renew, RENEW_S)
+        return renewed.addCallback(lambda _done: self._jobs.wake()).addErrback(self._report)
 
     def _on_queued_elsewhere(self, _names: Sequence[str]) -> None:
-        timer = self._timers.get(self._jobs.wake)
-        if not self._stopped and (timer is None or not timer.active()):
-            self._timers[self._jobs.wake] = self._clock.callLater(HEAD_START_S, self._jobs.wake)
+        if not self._head_start.is_set:
+            self._head_start.set(HEAD_START_S, self._jobs.wake)
 
-    def _poll(self) -> None:
+    def _poll(self) -> Deferred[None] | None:
         if not (waited_for := self._jobs.pending()):
-            self._timers[self._poll] = self._clock.callLater(POLL_S, self._poll)
-            return
+            return None
         owners = self._store.do(lambda _database: self._engine.locate(waited_for))
-        self._then(owners, self._jobs.update_ownership, self._poll, POLL_S)
+        return owners.addCallback(self._jobs.update_ownership).addErrback(self._report)
 
-    def _then(
-        self, done: Deferred[T], handle: Callable[[T], None], again: Callable[[], None], after_s: float
-    ) -> None:
-        """Handle the result, and repeat later, also after a failure."""
-
-        def failed(failure: Failure) -> None:
-            if not failure.check(StorageError):  # which the database reports itself
-                self._log.failure("the jobs of other gateways are not known", failure)
-
-        def later(_done: None) -> None:
-            if not self._stopped:
-                self._timers[again] = self._clock.callLater(after_s, again)
-
-        done.addCallback(handle).addErrback(failed).addCallback(later)
+    def _report(self, failure: Failure) -> None:
+        if not failure.check(StorageError):  # which the database reports itself
+            self._log.failure("the jobs of other gateways are not known", failure)

@@ -5,13 +5,12 @@ With a shared database, `leases` does this.
 
 from __future__ import annotations
 
-from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
-from twisted.internet.task import LoopingCall
 
 from cluster.errors import StorageError
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.store.sqlite import SqliteEngine
+from cluster.timer import Timer
 
 POLL_S = 1.0
 
@@ -23,15 +22,13 @@ class PurgeWatcher:
         self._jobs = jobs
         self._engine = engine
         self._version = engine.data_version
-        self._loop = LoopingCall(lambda: Deferred.fromCoroutine(self._poll()))
-        self._loop.clock = clock
+        self._timer = Timer(clock)
 
     def start(self) -> None:
-        self._loop.start(POLL_S, now=False)
+        self._timer.repeat(POLL_S, self._poll)
 
     def stop(self) -> None:
-        if self._loop.running:
-            self._loop.stop()
+        self._timer.close()
 
     async def _poll(self) -> None:
         jobs = self._jobs

@@ -19,7 +19,7 @@ import msgspec
 from msgspec import UNSET, UnsetType
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IPushProducer, IReactorTime
+from twisted.internet.interfaces import IPushProducer, IReactorTime
 from twisted.web.server import Request
 from zope.interface import implementer
 
@@ -41,6 +41,7 @@ from cluster.core.jobs.gateway.output_assembler import (
     OutputReset,
 )
 from cluster.gateway.api_results import unit_test_result
+from cluster.timer import Timer
 from cluster.wire.jobs import JobResult, LiveResults, Stream
 from cluster.wire.messages import Progressed
 
@@ -168,15 +169,14 @@ class EventStream:
         self._document = document
         self._last_event: Iterator[bytes] | None = None
         """The chunks of the last event that are still to be written; None before that event."""
-        self._clock = clock
         self._paused = False
         self._over = False
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self.done: Deferred[None] = Deferred(lambda _done: self._stop())
         request.probe = _COMMENT  # type: ignore[attr-defined]  # `BoundedRequest` has it
         log.follow(self)
         request.registerProducer(self, True)
-        self._set_timer(KEEP_ALIVE_S, self._keep_alive)
+        self._timer.set(KEEP_ALIVE_S, self._keep_alive)
         if after < QUEUED_ID:
             self._write(QUEUED_ID, "queued", QueuedEvent(job, round_time(age_s)))
         self.more()
@@ -204,12 +204,12 @@ class EventStream:
 
     def pauseProducing(self) -> None:
         self._paused = True
-        self._set_timer(None, self._keep_alive)
+        self._timer.cancel()
 
     def resumeProducing(self) -> None:
         if not self._over:
             self._paused = False
-            self._set_timer(KEEP_ALIVE_S, self._keep_alive)
+            self._timer.set(KEEP_ALIVE_S, self._keep_alive)
             self.more()
 
     def stopProducing(self) -> None:
@@ -264,17 +264,10 @@ class EventStream:
 
     def _keep_alive(self) -> None:
         self._request.write(_COMMENT)
-        self._set_timer(KEEP_ALIVE_S, self._keep_alive)
+        self._timer.set(KEEP_ALIVE_S, self._keep_alive)
 
     def _stop(self) -> None:
         self._over = True
         self._last_event = None
         self._log.unfollow(self)
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None
-
-    def _set_timer(self, seconds: float | None, call: Callable[[], None]) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None if seconds is None else self._clock.callLater(seconds, call)
+        self._timer.cancel()

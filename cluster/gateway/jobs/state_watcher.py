@@ -10,12 +10,12 @@ from msgspec.structs import replace
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
-from twisted.internet.task import LoopingCall
 from twisted.logger import Logger
 
 from cluster.api.job_store import BackupStatus, JobStoreStatus
 from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.state_files import BackupRecord, has_file_with_data, read_backup_record
+from cluster.timer import Timer
 
 POLL_S = 5.0
 
@@ -46,15 +46,14 @@ class StateWatcher:
         self._shared = shared
         self._has_unused_file = False
         self._record: BackupRecord | None = None
-        self._loop = LoopingCall(lambda: run_in_thread(self._read).addCallback(self._update))
-        self._loop.clock = clock
+        self._run_in_thread = run_in_thread
+        self._timer = Timer(clock)
 
     def start(self) -> None:
-        self._loop.start(POLL_S)
+        self._timer.repeat(POLL_S, lambda: self._run_in_thread(self._read).addCallback(self._update))
 
     def stop(self) -> None:
-        if self._loop.running:
-            self._loop.stop()
+        self._timer.close()
 
     def annotate(self, status: JobStoreStatus) -> JobStoreStatus:
         """Return the store's status with what the last poll has found."""

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
@@ -18,6 +18,7 @@ from cluster.gateway.store.lanes import AsyncStore, Lane, Subscriber
 from cluster.gateway.store.probe import check_writable, read_backlog, read_replication
 from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
+from cluster.timer import Timer
 
 PROBE_S = 2.0
 WRITE_S = 10.0
@@ -52,8 +53,7 @@ class MonitoredStore:
         self._backlog = 0
         self._oldest: float | None = None
         self._replication: ReplicationStatus | None = None
-        self._timer: IDelayedCall | None = None
-        self._stopped = False
+        self._timer = Timer(clock)
 
     def totals(self) -> Totals:
         """See `AsyncStore`."""
@@ -105,9 +105,7 @@ class MonitoredStore:
 
     def stop(self) -> None:
         """Stop probing."""
-        self._stopped = True
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.close()
 
     def _probe_failed(self, failure: Failure) -> None:
         if not failure.check(StorageError):
@@ -115,11 +113,10 @@ class MonitoredStore:
 
     def _schedule(self, _result: None) -> None:
         self._probing_since = math.inf
-        if not self._stopped:
-            self._timer = self._clock.callLater(PROBE_S, self.start)
+        self._timer.set(PROBE_S, self.start)
 
     def _record_error(self, failure: Failure) -> Failure:
-        if failure.check(StorageError) and not self._stopped:
+        if failure.check(StorageError) and not self._timer.is_closed:
             if not self._error:
                 self._log.error("the job store fails: {why}", why=failure.getErrorMessage())
             self._error = failure.getErrorMessage()

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 from http import HTTPStatus
-from typing import Generic, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from werkzeug.exceptions import NotFound
 
@@ -17,9 +17,10 @@ from twisted.web.resource import IResource, Resource
 from twisted.web.server import Request
 from zope.interface import implementer
 
-from cluster.gateway.auth.tokens import Caller, Header
-from cluster.gateway.problems import HttpProblem, Reply
-from cluster.gateway.unavailable_log import UnavailableLog
+from cluster.gateway.problems import HttpProblem
+
+if TYPE_CHECKING:
+    from cluster.gateway.routes.app import NodeSite
 
 COMPILE_AND_RUN = "/compileandrun"
 
@@ -27,22 +28,7 @@ HOSTS_KEPT = 64
 """Host names whose check is cached: a gateway has only a few names, whatever else clients may send."""
 
 
-class Endpoints(Protocol):
-    """The interface of the endpoints that are served; `app.NodeSite` implements it."""
-
-    unavailable_log: UnavailableLog
-
-    def failed(self, request: IRequest, failure: Failure) -> bytes:
-        """Turn an error into a response."""
-
-    def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
-        """Check a request before its body is read: return a refusal, or the sender of a program."""
-
-    def refuse_body(self, path: bytes) -> Reply | None:
-        """Return the response to a large body at a path that takes none; None if it takes bodies."""
-
-
-S_co = TypeVar("S_co", bound=Endpoints, covariant=True)
+S_co = TypeVar("S_co", bound="NodeSite", covariant=True)
 
 
 @implementer(IResource)
@@ -51,9 +37,6 @@ class RootResource(Resource, Generic[S_co]):
 
     Attributes:
         site: the endpoints.
-        check_early: checks a request before its body is read; for `server.site.make_site`.
-        refuse_body: gives the response to a large body at a path that takes none; for the same.
-        log_reply: logs a response that the server gives by itself, if it is a 503.
     """
 
     isLeaf = True
@@ -62,9 +45,6 @@ class RootResource(Resource, Generic[S_co]):
         super().__init__()
         self.site = site
         self._klein = klein
-        self.check_early = site.check_early
-        self.refuse_body = site.refuse_body
-        self.log_reply = site.unavailable_log.record
 
     def render(self, request: IRequest) -> int | bytes:
         known = cast(Request, request)

@@ -14,10 +14,9 @@ closed the connection for good responds to that with a reset.
 from __future__ import annotations
 
 import socket
-from collections.abc import Callable
 from http import HTTPStatus
 from io import BytesIO
-from typing import Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import unquote_to_bytes
 
 from twisted.internet.address import IPv4Address, IPv6Address
@@ -25,7 +24,6 @@ from twisted.internet.interfaces import (
     IAddress,
     IDelayedCall,
     IHalfCloseableProtocol,
-    IReactorTime,
     ITCPTransport,
 )
 from twisted.python.failure import Failure
@@ -33,19 +31,19 @@ from twisted.web.http import HTTPChannel
 from twisted.web.server import Request
 from zope.interface import implementer
 
-from cluster.config import GatewaySettings
-from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
-from cluster.gateway.auth.origins import Origins, PageHeaders
-from cluster.gateway.auth.proxies import Proxies
-from cluster.gateway.auth.tokens import Caller, Header
+from cluster.gateway.auth.origins import PageHeaders
+from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
-from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.plain_http import HTTPS_REQUIRED, TLS_HANDSHAKE, allows_plain
 from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.tcp_acked import acknowledged
-from cluster.gateway.server.time_budget import TimeBudget
+from cluster.timer import Timer
 from cluster.twisted_internals import ChannelInternals
+
+if TYPE_CHECKING:
+    from cluster.gateway.server.site import BoundedSite
+    from cluster.gateway.server.websocket import WebSocket
 
 HEADERS_MAX = 100
 HEADER_BYTES_MAX = 16 * 1024
@@ -93,58 +91,6 @@ _HEADER = "a malformed header"
 _NO_LENGTH = "its length is no number, is given twice, or its Transfer-Encoding is not chunked"
 
 
-CountResponse = Callable[[str, int], None]
-
-CheckEarly = Callable[[bytes, Header, str], Reply | Caller | None]
-"""Takes a path as it was sent, the headers and the client's address.
-
-Gives the response to a request whose body need not be read. If the body is to be read, gives its sender,
-whose rate has counted it; None where no sender is asked for.
-"""
-
-RefuseBody = Callable[[bytes], Reply | None]
-"""Takes a path as it was sent; gives the response to a body of more than `IGNORED_BODY_BYTES` there.
-
-None: the path accepts bodies.
-"""
-
-
-class Server(Protocol):
-    """Interface of the server to its connections and requests; `server.site` implements it.
-
-    Attributes:
-        table: the open connections.
-        bodies: bytes of the bodies that are arriving or wait for their responses, by tenant or address.
-        time_budget: the time that requests may take in each turn of the reactor.
-        origins: the web pages that may call.
-        proxies: those whose word about a client's address counts.
-        tls_options: returns the TLS options for a new connection; None: the port has no HTTPS.
-    """
-
-    settings: GatewaySettings
-    reactor: IReactorTime
-    count_response: CountResponse
-    log_reply: Callable[[str, Reply], None]
-    check_early: CheckEarly
-    refuse_body: RefuseBody
-    table: ConnectionTable
-    bodies: Quota
-    time_budget: TimeBudget
-    origins: Origins
-    proxies: Proxies
-    tls_options: Callable[[], object] | None
-
-
-class Upgraded(Protocol):
-    """Receiver of a connection's events after a WebSocket handshake; `server.websocket` implements it."""
-
-    def dataReceived(self, data: bytes) -> None: ...
-    def pauseProducing(self) -> None: ...
-    def resumeProducing(self) -> None: ...
-    def shut_down(self) -> None: ...
-    def connectionLost(self, reason: Failure) -> None: ...
-
-
 @implementer(IHalfCloseableProtocol)
 class HttpConnection(ChannelInternals, HTTPChannel):
     """One HTTP/1.1 connection with bounded headers and a bounded time for each request to arrive.
@@ -158,10 +104,10 @@ class HttpConnection(ChannelInternals, HTTPChannel):
 
     maxHeaders = HEADERS_MAX
     totalHeadersSize = HEADER_BYTES_MAX
-    site: Server
-    upgraded: Upgraded | None = None
+    site: BoundedSite
+    upgraded: WebSocket | None = None
 
-    def __init__(self, site: Server, address: str) -> None:
+    def __init__(self, site: BoundedSite, address: str) -> None:
         super().__init__()
         self.site = site
         self.address = address
@@ -187,11 +133,11 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         self._is_paused = False
         self._begun = False
         self._untaken: Request | None = None
-        self._request_timer: IDelayedCall | None = None
-        self._stall_timer: IDelayedCall | None = None
+        self._request_timer = Timer(site.reactor)
+        self._stall_timer = Timer(site.reactor)
         self._taken = 0
         self._checks_left = 0
-        self._reset_timer: IDelayedCall | None = None
+        self._reset_timer = Timer(site.reactor)
 
     def connectionMade(self) -> None:
         self.site.table.joined(self)
@@ -204,10 +150,8 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         self._lost = True
         self.site.table.left(self)
         self._stop_request_timer()
-        self._stop_stall_timer()
-        if self._reset_timer is not None:
-            self._reset_timer.cancel()
-            self._reset_timer = None
+        self._stall_timer.cancel()
+        self._reset_timer.cancel()
         if self.upgraded is not None:
             self.upgraded.connectionLost(reason)
         super().connectionLost(reason)
@@ -219,7 +163,7 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         else:
             self.upgraded.shut_down()
 
-    def upgrade(self, upgraded: Upgraded) -> None:
+    def upgrade(self, upgraded: WebSocket) -> None:
         """Pass all further events of the connection on."""
         self.upgraded = upgraded
         # Nagle's algorithm would hold a second small message back until the client's delayed ACK, for 40 ms.
@@ -382,13 +326,13 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         super().pauseProducing()
         if self.upgraded is not None:
             self.upgraded.pauseProducing()
-        if self._stall_timer is None:
+        if not self._stall_timer.is_set:
             self._taken = self._acknowledged()
             self._checks_left = STALL_LOOKS
             self._watch()
 
     def resumeProducing(self) -> None:
-        self._stop_stall_timer()
+        self._stall_timer.cancel()
         self._is_paused = False
         super().resumeProducing()
         if self.upgraded is not None:
@@ -398,17 +342,11 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         if untaken is not None:
             self.requestDone(untaken)
 
-    def _stop_stall_timer(self) -> None:
-        if self._stall_timer is not None:
-            self._stall_timer.cancel()
-            self._stall_timer = None
-
     def _watch(self) -> None:
-        self._stall_timer = self.site.reactor.callLater(STALLED_S / STALL_LOOKS, self._check_progress)
+        self._stall_timer.set(STALLED_S / STALL_LOOKS, self._check_progress)
 
     def _check_progress(self) -> None:
         """Disconnect a client that took nothing for `STALLED_S`; a whole large response may take an hour."""
-        self._stall_timer = None
         taken = self._acknowledged()
         self._checks_left = STALL_LOOKS if taken != self._taken else self._checks_left - 1
         self._taken = taken
@@ -450,7 +388,7 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         cast(ITCPTransport, self.transport).write(response)
         self.site.count_response(OTHER, status)
         self.setTimeout(None)
-        self._request_timer = self.site.reactor.callLater(LINGER_S, self._give_up)
+        self._request_timer.set(LINGER_S, self.disconnect)
 
     def _page_headers(self) -> PageHeaders:
         """Return the headers by which the page that sends this request may read a refusal of it."""
@@ -471,24 +409,17 @@ class HttpConnection(ChannelInternals, HTTPChannel):
         """Start the time limit for the rest of a request of which a part is here."""
         if (
             self._begun
-            and self._request_timer is None
+            and not self._request_timer.is_set
             and not (self._responding or self._responded_early or self._lost)
         ):
-            self._request_timer = self.site.reactor.callLater(RECEIVE_S, self._request_late)
+            self._request_timer.set(RECEIVE_S, self._request_late)
 
     def _stop_request_timer(self) -> None:
         self._begun = False
-        if self._request_timer is not None:
-            self._request_timer.cancel()
-            self._request_timer = None
+        self._request_timer.cancel()
 
     def _request_late(self) -> None:
-        self._request_timer = None
         self.refuse(HTTPStatus.REQUEST_TIMEOUT, f"the request did not arrive within {RECEIVE_S:g} s")
-
-    def _give_up(self) -> None:
-        self._request_timer = None
-        self.disconnect()
 
     # --- the client has sent all that it will -------------------------------------------------------
 
@@ -507,7 +438,6 @@ class HttpConnection(ChannelInternals, HTTPChannel):
 
     def _send_something(self) -> None:
         """Send something that every client accepts; the host of one that is gone responds with a reset."""
-        self._reset_timer = None
         request: Any = self.requests[0]
         something = request.probe if request.startedWriting else INTERIM
         if request.in_chunks:  # taking the chunks shows that the client is there
@@ -521,16 +451,14 @@ class HttpConnection(ChannelInternals, HTTPChannel):
             self._check_reset_later(0)
 
     def _check_reset_later(self, number: int) -> None:
-        last = number == len(LOOKS_S)
-        wait_s = LOOK_AGAIN_S if last else LOOKS_S[number]
-        self._reset_timer = self.site.reactor.callLater(wait_s, self._check_reset, number, last=last)
+        wait_s = LOOK_AGAIN_S if number == len(LOOKS_S) else LOOKS_S[number]
+        self._reset_timer.set(wait_s, self._check_reset, number)
 
-    def _check_reset(self, number: int, *, last: bool) -> None:
-        self._reset_timer = None
+    def _check_reset(self, number: int) -> None:
         if cast(Any, self.transport).getHandle().getsockopt(socket.SOL_SOCKET, socket.SO_ERROR):
             self.disconnect()
         elif self._responding:
-            if last:
+            if number == len(LOOKS_S):
                 self._send_something()
             else:
                 self._check_reset_later(number + 1)

@@ -3,39 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Protocol
+from typing import TYPE_CHECKING
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.shared.quota import Quota
 
+if TYPE_CHECKING:
+    from cluster.gateway.server.connection import HttpConnection
+
 LEAVING_S = 1.0
 """Once the port is closed: how long a connection that is open may still begin a request."""
 FLUSH_S = 2.0
 """How long clients have at shutdown to take the last of their responses."""
-
-
-class Connection(Protocol):
-    """Interface of a connection to the table; `server.connection` implements it.
-
-    Attributes:
-        address: where the client is, as the name of a holder in a quota.
-    """
-
-    address: str
-
-    def __hash__(self) -> int:
-        """Hash by identity."""
-
-    def last(self) -> None:
-        """Make the present request, if there is one, the last one."""
-
-    def loseConnection(self) -> None:
-        """Close once everything is written."""
-
-    def disconnect(self) -> None:
-        """Close immediately, discarding unsent data."""
 
 
 class ConnectionTable:
@@ -51,12 +32,12 @@ class ConnectionTable:
         self._reactor = reactor
         self.evicted = 0
         self.leaving = False
-        self._open: dict[Connection, None] = {}
-        self._idle: dict[Connection, None] = {}
+        self._open: dict[HttpConnection, None] = {}
+        self._idle: dict[HttpConnection, None] = {}
         """Connections that wait for no response, the longest idle first."""
         self._from = Quota(most)
         """Number of connections, by the address that they come from."""
-        self._awaited: list[tuple[Mapping[Connection, None], Deferred[None]]] = []
+        self._awaited: list[tuple[Mapping[HttpConnection, None], Deferred[None]]] = []
         """At shutdown: connections that must be gone, and the Deferred that fires when they are."""
 
     def __len__(self) -> int:
@@ -67,25 +48,25 @@ class ConnectionTable:
         """Connections that wait for a response."""
         return len(self._open) - len(self._idle)
 
-    def joined(self, channel: Connection) -> None:
+    def joined(self, channel: HttpConnection) -> None:
         self._open[channel] = None
         self._idle[channel] = None
         self._from.take(channel.address)
 
-    def left(self, channel: Connection) -> None:
+    def left(self, channel: HttpConnection) -> None:
         if channel in self._open:
             del self._open[channel]
             self._from.release(channel.address)
         self.busy(channel)
 
-    def busy(self, channel: Connection) -> None:
+    def busy(self, channel: HttpConnection) -> None:
         """Mark a connection as not idle: it has sent a request and waits for the response."""
         self._idle.pop(channel, None)
         for channels, fires in tuple(self._awaited):
             if not channels and not fires.called:
                 fires.callback(None)
 
-    def idle(self, channel: Connection) -> None:
+    def idle(self, channel: HttpConnection) -> None:
         """Mark a connection as idle: it has its response."""
         if channel in self._open and not self.leaving:
             self._idle[channel] = None
@@ -111,7 +92,7 @@ class ConnectionTable:
             channel.loseConnection()
         return self._emptied(self._open, FLUSH_S)
 
-    def _emptied(self, channels: Mapping[Connection, None], at_latest_s: float) -> Deferred[None]:
+    def _emptied(self, channels: Mapping[HttpConnection, None], at_latest_s: float) -> Deferred[None]:
         """Return a Deferred that fires when none of the connections is left, or the time has passed."""
         fires: Deferred[None] = Deferred()
         if channels:
@@ -139,7 +120,7 @@ class ConnectionTable:
         oldest.disconnect()
         return True
 
-    def _to_evict_for(self, address: str) -> Connection | None:
+    def _to_evict_for(self, address: str) -> HttpConnection | None:
         if max(self._from.holders.values()) <= self._from.get_held(address) + 1:
             return None  # the two addresses would only close each other's connections in turn
         going = self._from.evict_for(address, 1, ((one, one.address, 1) for one in self._open))

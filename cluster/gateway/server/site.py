@@ -24,9 +24,9 @@ from cluster.config import GatewaySettings
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.proxies import Proxies
-from cluster.gateway.auth.tokens import Header
+from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.problems import Reply
-from cluster.gateway.server.connection import OTHER, CheckEarly, CountResponse, HttpConnection, RefuseBody
+from cluster.gateway.server.connection import OTHER, HttpConnection
 from cluster.gateway.server.connection_table import ConnectionTable
 from cluster.gateway.server.requests import from_address
 from cluster.gateway.server.time_budget import TimeBudget
@@ -39,6 +39,23 @@ _FULL = (
     b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nCached-Response: false\r\n"
     b"Content-Type: text/plain; charset=utf-8\r\nContent-Length: %d\r\n" % len(_FULL_TEXT)
 )
+
+CountResponse = Callable[[str, int], None]
+
+
+CheckEarly = Callable[[bytes, Header, str], Reply | Caller | None]
+"""Takes a path as it was sent, the headers and the client's address.
+
+Gives the response to a request whose body need not be read. If the body is to be read, gives its sender,
+whose rate has counted it; None where no sender is asked for.
+"""
+
+
+RefuseBody = Callable[[bytes], Reply | None]
+"""Takes a path as it was sent; gives the response to a body of more than `IGNORED_BODY_BYTES` there.
+
+None: the path accepts bodies.
+"""
 
 
 class _Full(Protocol):
@@ -61,6 +78,7 @@ class BoundedSite(Site):
     Attributes:
         table: the open connections.
         bodies: bytes of the bodies that are arriving or wait for their responses, by tenant or address.
+        time_budget: the time that requests may take in each turn of the reactor.
         origins: the web pages that may call.
         proxies: those whose word about a client's address counts.
         tls_options: returns the TLS options for a new connection; None: the port has no HTTPS.
@@ -72,11 +90,12 @@ class BoundedSite(Site):
         resource: IResource,
         settings: GatewaySettings,
         reactor: IReactorTime,
-        count_response: CountResponse,
-        check_early: CheckEarly,
-        refuse_body: RefuseBody,
-        origins: Origins,
+        count_response: CountResponse = lambda _endpoint, _status: None,
+        check_early: CheckEarly = lambda _path, _header, _address: None,
+        refuse_body: RefuseBody = lambda _path: None,
+        origins: Origins | None = None,
     ) -> None:
+        """`origins` may be left out where no token is needed: then they are those of the settings."""
         super().__init__(
             resource, timeout=settings.idle_timeout_s, reactor=reactor, parsePOSTFormSubmission=False
         )
@@ -84,7 +103,9 @@ class BoundedSite(Site):
         self.count_response = count_response
         self.check_early = check_early
         self.refuse_body = refuse_body
-        self.origins = origins
+        self.origins = origins or Origins(
+            settings.cors_origins, lambda: False, local_only=settings.local_only
+        )
         self.proxies = Proxies(settings.trusted_proxies)
         self.time_budget = TimeBudget(reactor)
         self.table = ConnectionTable(settings.connections_max, reactor)
@@ -128,32 +149,3 @@ class BoundedSite(Site):
         channel.timeOut = self.timeOut  # type: ignore[assignment]  # a float will do
         channel.callLater = self.reactor.callLater  # type: ignore[assignment,method-assign]  # as Site does
         return channel
-
-
-def _count_nothing(_endpoint: str, _status: int) -> None:
-    """Default of `count_response`, for a site without metrics."""
-
-
-def _check_nothing(_path: bytes, _header: Header, _address: str) -> None:
-    """Default of `check_early`, for a site that refuses no request by its headers."""
-
-
-def _refuse_no_body(_path: bytes) -> None:
-    """Default of `refuse_body`, for a site that takes bodies at every path."""
-
-
-def make_site(
-    resource: IResource,
-    settings: GatewaySettings,
-    reactor: IReactorTime,
-    count_response: CountResponse = _count_nothing,
-    check_early: CheckEarly = _check_nothing,
-    refuse_body: RefuseBody = _refuse_no_body,
-    origins: Origins | None = None,
-) -> BoundedSite:
-    """Make the site that a TCP port serves.
-
-    `origins` may be left out where no token is needed: then they are those of the settings.
-    """
-    known = origins or Origins(settings.cors_origins, lambda: False, local_only=settings.local_only)
-    return BoundedSite(resource, settings, reactor, count_response, check_early, refuse_body, known)

@@ -12,7 +12,7 @@ from __future__ import annotations
 import codecs
 import contextlib
 from collections import deque
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Iterable
 from http import HTTPStatus
 from typing import Any, cast
 
@@ -24,7 +24,6 @@ from wsproto.handshake import H11Handshake
 from wsproto.utilities import LocalProtocolError, ProtocolError
 
 from twisted.internet.defer import CancelledError, Deferred
-from twisted.internet.interfaces import IDelayedCall
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 from twisted.web.server import Request
@@ -32,6 +31,7 @@ from twisted.web.server import Request
 from cluster.core.shared.quota import Quota
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.server.connection import LINGER_S, MEMORY_FULL, STALLED_S, HttpConnection
+from cluster.timer import Timer
 
 PING_S = 20.0
 """Interval of pings, which keep proxies from closing a silent connection. No pong is required: a blocking
@@ -74,14 +74,14 @@ class WebSocket:
         self._problem: HttpProblem | None = None
         self._receiver: Deferred[None] | None = None
         self._sender: Deferred[None] | None = None
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(self._clock)
         self._scheduled = False
         self._reading = True
         self._paused = False
         self._closing = False
         self._parsing = True
         channel.site.table.idle(channel)
-        self._set_timer(PING_S, self._ping)
+        self._timer.set(PING_S, self._ping)
 
     async def receive(self) -> bytes:
         """Return the next message, text or binary.
@@ -136,7 +136,7 @@ class WebSocket:
         self._discard()
         self._schedule()
         self._channel.site.table.idle(self._channel)
-        self._set_timer(LINGER_S, self._close_transport)
+        self._timer.set(LINGER_S, self._close_transport)
         shortened = reason.encode()[:_REASON_BYTES].decode(errors="ignore")
         self._write(CloseConnection(code, shortened))
 
@@ -151,7 +151,7 @@ class WebSocket:
         with contextlib.suppress(LocalProtocolError):  # nothing follows a close frame, not even a pong
             self._channel.write(self._frames.send(event))
 
-    # --- called by the HTTP connection (`connection.Upgraded`) ----------------------------------------
+    # --- called by the HTTP connection ----------------------------------------------------------------
 
     def dataReceived(self, data: bytes) -> None:
         if self._parsing:
@@ -175,7 +175,7 @@ class WebSocket:
         self._parsing = False
         self._backlog.clear()
         self._discard()
-        self._set_timer(None, self._ping)
+        self._timer.cancel()
 
     # --- receiving ----------------------------------------------------------------------------------
 
@@ -262,7 +262,7 @@ class WebSocket:
     def _ping(self) -> None:
         if not self._paused:
             self._write(Ping())
-        self._set_timer(PING_S, self._ping)
+        self._timer.set(PING_S, self._ping)
 
     def _close_transport(self) -> None:
         """Close the connection once all is written: the closing handshake is complete, or never will be."""
@@ -271,13 +271,8 @@ class WebSocket:
             self._parsing = False
             self._backlog.clear()
             self._discard()
-            self._set_timer(STALLED_S, self._channel.disconnect)
+            self._timer.set(STALLED_S, self._channel.disconnect)
             self._channel.close_transport()
-
-    def _set_timer(self, seconds: float | None, call: Callable[[], None]) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None if seconds is None else self._clock.callLater(seconds, call)
 
 
 def _wake(waiter: Deferred[None] | None) -> None:

@@ -7,12 +7,13 @@ from signal import SIGCONT, SIGSTOP
 
 import attrs
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.dialogues.cpu_budget import CpuAccount, CpuBudget
 from cluster.java.vm.one_shot import WATCH_S
 from cluster.java.vm.process import Jvm
 from cluster.limits import MIB
+from cluster.timer import Timer
 
 SLICE_S = 0.02
 """Seconds between two samples of a program whose account is low; less than the time of a frame."""
@@ -46,22 +47,21 @@ class CpuThrottle:
         self._budget = CpuBudget(slots)
         self._jvms: dict[Jvm, _Throttled] = {}
         self._refilled_at = 0.0
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
 
     def add(self, jvm: Jvm, tenant: str, on_evasion: Callable[[], None]) -> None:
         """Throttle a running JVM from now on; `on_evasion` must end it."""
         now = self._clock.seconds()
         self._jvms[jvm] = _Throttled(self._budget.open(tenant), on_evasion, jvm.cpu_s(), now)
-        if self._timer is None:
+        if not self._timer.is_set:
             self._refilled_at = now
-            self._timer = self._clock.callLater(WATCH_S, self._tick)
+            self._timer.set(WATCH_S, self._tick)
 
     def remove(self, jvm: Jvm) -> None:
         """Forget a JVM that has ended."""
         self._budget.close(self._jvms.pop(jvm).account)
-        if not self._jvms and self._timer is not None:
+        if not self._jvms:
             self._timer.cancel()
-            self._timer = None
 
     def charge_frame(self, jvm: Jvm, size: int) -> None:
         """Charge a JVM for a frame of `size` bytes."""
@@ -78,7 +78,7 @@ class CpuThrottle:
         self._budget.refill(now - self._refilled_at)
         self._refilled_at = now
         is_any_low = any(entry.account.is_low for entry in self._jvms.values())
-        self._timer = self._clock.callLater(SLICE_S if is_any_low else WATCH_S, self._tick)
+        self._timer.set(SLICE_S if is_any_low else WATCH_S, self._tick)
         for jvm, entry in tuple(self._jvms.items()):
             _enforce(jvm, entry)
 

@@ -15,7 +15,7 @@ from signal import SIGCONT, SIGSTOP
 import attrs
 import msgspec
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.shared.sizes import frame_bytes
 from cluster.java.dialogues.live_screen import LiveScreen
@@ -27,6 +27,7 @@ from cluster.java.vm.live_output import OnProgress
 from cluster.java.vm.one_shot import WATCH_S, OneShot, RunOptions
 from cluster.java.vm.verdict import KillCause
 from cluster.limits import DIALOGUE_INPUT_MAX
+from cluster.timer import Timer
 from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import Job, Run, Verdict
 from cluster.wire.messages import Feed
@@ -58,6 +59,8 @@ class DialogueRun:
 
     Attributes:
         reports: the job's live output.
+        footprint: the latest measurement; None while the run holds a slot, or is being ended.
+        active_at: when the run last got input.
     """
 
     def __init__(
@@ -80,8 +83,8 @@ class DialogueRun:
         self._fed_since_sample = False
         self._was_quiet = False
         self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
-        self._idle_timer: IDelayedCall | None = None
-        self._hold_timer: IDelayedCall | None = None
+        self._idle_timer = Timer(clock)
+        self._hold_timer = Timer(clock)
         self._park_due = False
         self._restart = False
         self._ending: Run | None = None
@@ -100,7 +103,7 @@ class DialogueRun:
                 run = await start()
         finally:
             self._monitor.remove(self)
-            self._cancel_idle_timer()
+            self._idle_timer.cancel()
             self._cancel_hold()
             self._close_screen()
             self._one_shot = None
@@ -130,7 +133,7 @@ class DialogueRun:
         self._state = msgspec.structs.replace(_new_state(), slot=slot)
         self._reported_read = -1
         self._cpu_sampled = self._cpu_measured = self._cpu_parked = 0.0
-        self._cancel_idle_timer()
+        self._idle_timer.cancel()
         self._cancel_hold()
         self.reports.reset()
         self.reports.report()
@@ -170,7 +173,7 @@ class DialogueRun:
         self._one_shot.jvm.send_signal(SIGCONT)
         self.footprint = None
         self._on_parked(False)
-        self._hold_timer = self._clock.callLater(WATCH_S, self._end_hold)
+        self._hold_timer.set(WATCH_S, self._end_hold)
         self._update(slot=SlotUse.HELD)
         self.reports.report()
 
@@ -208,7 +211,7 @@ class DialogueRun:
 
     def _record_activity(self) -> None:
         self.active_at = self._clock.seconds()
-        self._cancel_idle_timer()
+        self._idle_timer.cancel()
         if self._is_throttled:  # windows always wait for a person
             self._start_idle_timer()
 
@@ -268,7 +271,7 @@ class DialogueRun:
         one_shot.jvm.drain(STDOUT)  # the prompt was written before the read
         one_shot.jvm.drain(STDERR)
         self._start_idle_timer()
-        self._park_due = self._hold_timer is not None
+        self._park_due = self._hold_timer.is_set
         self._update(waiting=True)
         if self._state.slot is SlotUse.HELD and not self._park_due:
             self._park(one_shot)
@@ -278,14 +281,11 @@ class DialogueRun:
     def _end_hold(self) -> None:
         due = self._park_due
         self._park_due = False
-        self._hold_timer = None
         if due and self._one_shot is not None and self._one_shot.running:
             self._park(self._one_shot)
 
     def _cancel_hold(self) -> None:
-        if self._hold_timer is not None:
-            self._hold_timer.cancel()
-        self._hold_timer = None
+        self._hold_timer.cancel()
         self._park_due = False
 
     def _park(self, one_shot: OneShot) -> None:
@@ -312,7 +312,7 @@ class DialogueRun:
             self._update()
         if state.slot is not SlotUse.HELD:
             self._watch_parked(one_shot, cpu_s, quiet=quiet)
-        elif quiet and state.waiting and self._hold_timer is None:
+        elif quiet and state.waiting and not self._hold_timer.is_set:
             self._park(one_shot)
         if quiet and not (fed or state.waiting or state.ended) and _is_blocked(one_shot):
             self._begin_waiting(one_shot)
@@ -359,7 +359,6 @@ class DialogueRun:
         self._end(Run(Verdict.CANCELLED, message=message))
 
     def _end_idle(self) -> None:
-        self._idle_timer = None
         self._monitor.ended["idle"] += 1
         awaited = "input, click or key" if self._is_throttled else "input"
         self._end(
@@ -377,13 +376,8 @@ class DialogueRun:
             self._one_shot.cancel()
 
     def _start_idle_timer(self) -> None:
-        if self._idle_timer is None:
-            self._idle_timer = self._clock.callLater(self._monitor.settings.idle_s, self._end_idle)
-
-    def _cancel_idle_timer(self) -> None:
-        if self._idle_timer is not None:
-            self._idle_timer.cancel()
-            self._idle_timer = None
+        if not self._idle_timer.is_set:
+            self._idle_timer.set(self._monitor.settings.idle_s, self._end_idle)
 
 
 def _is_blocked(one_shot: OneShot) -> bool:

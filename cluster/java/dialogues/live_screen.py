@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.shared.sizes import frame_bytes
 from cluster.core.shared.token_bucket import TokenBucket
 from cluster.java.windows.link import ScreenLink
+from cluster.timer import Timer
 from cluster.wire.windows import (
     FRAME_BYTES_PER_S_MAX,
     FRAMES_PER_S_MAX,
@@ -46,7 +47,7 @@ class LiveScreen:
         self._unsent: ScreenFrame | None = None
         self._frame_rate = TokenBucket(FRAMES_PER_S_MAX, FRAMES_BURST, clock.seconds())
         self._byte_rate = TokenBucket(FRAME_BYTES_PER_S_MAX, FRAME_BYTES_PER_S_MAX, clock.seconds())
-        self._pause: IDelayedCall | None = None
+        self._pause = Timer(clock)
         link.on_frame = self._on_frame
         self._grant()
 
@@ -70,9 +71,7 @@ class LiveScreen:
 
     def close(self) -> None:
         """Stop pacing: the JVM has ended."""
-        if self._pause is not None:
-            self._pause.cancel()
-            self._pause = None
+        self._pause.cancel()
 
     def _on_frame(self, frame: ScreenFrame) -> None:
         self._frames = frame.number
@@ -81,14 +80,10 @@ class LiveScreen:
             self._last_full = frame.number
         now = self._clock.seconds()
         pause_s = max(self._frame_rate.take(1, now), self._byte_rate.take(frame_bytes(frame), now))
-        self._pause = self._clock.callLater(pause_s, self._end_pause)
+        self._pause.set(pause_s, self._grant)
         self._notify(frame)
 
-    def _end_pause(self) -> None:
-        self._pause = None
-        self._grant()
-
     def _grant(self) -> None:
-        if self._pause is None and self._granted == self._frames < self._credit:
+        if not self._pause.is_set and self._granted == self._frames < self._credit:
             self._granted += 1
             self._link.grant_frame()

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Sequence
-from typing import Protocol
+from typing import TYPE_CHECKING
 
 import attrs
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.config.dialogues import DialogueSettings
 from cluster.java.dialogues.cpu_throttle import CpuThrottle
 from cluster.java.dialogues.probes import Footprint
 from cluster.java.vm.one_shot import WATCH_S
+from cluster.timer import Timer
+
+if TYPE_CHECKING:
+    from cluster.java.dialogues.dialogue_run import DialogueRun
 
 MEMORY_PART = 3
 THREADS_PART = 2
@@ -24,25 +28,6 @@ _SHORTAGES = {
     "memory": "the programs that wait for input need too much memory",
     "threads": "the programs that wait for input have too many threads",
 }
-
-
-class MonitoredRun(Protocol):
-    """An interactive run.
-
-    Attributes:
-        footprint: the latest measurement; None while it holds a slot, or is being ended.
-        active_at: when it last got input.
-    """
-
-    tenant: str
-    footprint: Footprint | None
-    active_at: float
-
-    def sample(self) -> None:
-        """Check its CPU time."""
-
-    def evict(self, message: str) -> None:
-        """End it, and set `footprint` to None."""
 
 
 @attrs.frozen
@@ -71,27 +56,25 @@ class DialogueMonitor:
     def __init__(
         self, clock: IReactorTime, settings: DialogueSettings, host: Footprint, slots: int = 1
     ) -> None:
-        self._clock = clock
         self.settings = settings
         self.throttle = CpuThrottle(clock, slots)
         self._memory_max = settings.waiting_bytes or host.memory_bytes // MEMORY_PART
         self._threads_max = host.threads // THREADS_PART
-        self._runs: dict[MonitoredRun, None] = {}
-        self._timer: IDelayedCall | None = None
+        self._runs: dict[DialogueRun, None] = {}
+        self._timer = Timer(clock)
         self.ended = dict.fromkeys(("idle", *_SHORTAGES), 0)
 
-    def add(self, run: MonitoredRun) -> None:
+    def add(self, run: DialogueRun) -> None:
         """Sample a run from now on."""
         self._runs[run] = None
-        if self._timer is None:
-            self._timer = self._clock.callLater(WATCH_S, self._sample)
+        if not self._timer.is_set:
+            self._timer.set(WATCH_S, self._sample)
 
-    def remove(self, run: MonitoredRun) -> None:
+    def remove(self, run: DialogueRun) -> None:
         """Forget a run that has ended."""
         self._runs.pop(run, None)
-        if not self._runs and self._timer is not None:
+        if not self._runs:
             self._timer.cancel()
-            self._timer = None
 
     def snapshot(self) -> DialogueFigures:
         """Return figures for metrics."""
@@ -105,7 +88,7 @@ class DialogueMonitor:
         self._bound("count", self.settings.waiting_max, lambda _footprint: 1)
 
     def _sample(self) -> None:
-        self._timer = self._clock.callLater(WATCH_S, self._sample)
+        self._timer.set(WATCH_S, self._sample)
         for run in tuple(self._runs):
             run.sample()
 
@@ -118,7 +101,7 @@ class DialogueMonitor:
             victim.evict(f"ended because {_SHORTAGES[resource]} on its worker: run it again")
 
 
-def _choose_victim(held: Sequence[tuple[MonitoredRun, int]]) -> MonitoredRun:
+def _choose_victim(held: Sequence[tuple[DialogueRun, int]]) -> DialogueRun:
     """Return the largest run of the tenant that holds most; of equal ones, that which was idle longest."""
     tenants: Counter[str] = Counter()
     for run, amount in held:

@@ -9,8 +9,9 @@ from threading import Thread
 from typing import Any
 
 from twisted.internet.defer import Deferred, succeed
-from twisted.internet.interfaces import IDelayedCall
 from twisted.logger import Logger
+
+from cluster.timer import Timer
 
 INTERVAL_S = 10.0
 RETRY_S = 2.0
@@ -70,7 +71,7 @@ class PeriodicCheck:
         self._check = check
         self._on_change = on_change
         self._run_in_thread = run_in_thread or _DaemonWorker().submit
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(reactor)
         self._current_waiters: list[Deferred[str]] | None = None
         self._next_waiters: list[Deferred[str]] = []
         self.is_hung = False
@@ -90,14 +91,13 @@ class PeriodicCheck:
     def stop(self) -> None:
         """Stop checking; waiting callers get the last result."""
         self._is_stopped = True
-        self._cancel_timer()
+        self._timer.cancel()
         self._notify_all()
 
     def _begin(self) -> None:
         self._current_waiters = self._next_waiters
         self._next_waiters = []
-        self._cancel_timer()
-        self._timer = self._reactor.callLater(HUNG_S, self._report_hang)
+        self._timer.set(HUNG_S, self._report_hang)
         try:
             self._run_in_thread(self._run)
         except RuntimeError:  # the host has no thread left, which says nothing about the subject
@@ -122,8 +122,7 @@ class PeriodicCheck:
         if self._next_waiters:
             self._begin()
         else:
-            self._cancel_timer()
-            self._timer = self._reactor.callLater(RETRY_S if error else INTERVAL_S, self._begin)
+            self._timer.set(RETRY_S if error else INTERVAL_S, self._begin)
         for waiter in waiters:
             waiter.callback(error)
 
@@ -141,7 +140,3 @@ class PeriodicCheck:
         if error != self.error:
             self.error = error
             self._on_change(error)
-
-    def _cancel_timer(self) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()

@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import cast
 
 from twisted.internet.error import ConnectionClosed
-from twisted.internet.interfaces import IDelayedCall, IHandshakeListener, IPushProducer, IReactorTime
+from twisted.internet.interfaces import IHandshakeListener, IPushProducer, IReactorTime
 from twisted.internet.protocol import Protocol, connectionDone
 from twisted.internet.tcp import Connection
 from twisted.protocols.tls import TLSMemoryBIOProtocol
@@ -21,6 +21,7 @@ from cluster.ids import NodeId
 from cluster.limits import LARGE_FRAME_BYTES, MIB
 from cluster.net.tls.identity import Identity, read_identity
 from cluster.net.tls.refusal import RefusalObserver
+from cluster.timer import Timer
 from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.frame_queue import FrameQueue
 from cluster.wire.framing import FrameDecoder
@@ -149,8 +150,8 @@ class Channel(Protocol):
         self._queue = FrameQueue()
         self._is_paused = False
         self._is_closing = False
-        self._abort_timer: IDelayedCall | None = None
-        self._stall_timer: IDelayedCall | None = None
+        self._abort_timer = Timer(reactor)
+        self._stall_timer = Timer(reactor)
         self._progress_reported_at = 0.0
         self._connected_at = reactor.seconds()
 
@@ -172,7 +173,7 @@ class Channel(Protocol):
         self.transport.setTcpNoDelay(True)
         enable_keepalive(self.transport.transport)
         limit_backlog(self.transport.transport)
-        self._abort_after(HANDSHAKE_S, STALLED_HANDSHAKE, "handshake_timeout")
+        self._abort_timer.set(HANDSHAKE_S, self.abort, STALLED_HANDSHAKE, "handshake_timeout")
 
     def handshakeCompleted(self) -> None:
         """Read the peer's identity from its certificate; no frame reaches the owner before (X2)."""
@@ -181,9 +182,9 @@ class Channel(Protocol):
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)
             return
-        self._clear_abort_timer()
+        self._abort_timer.cancel()
         if self.is_incoming:
-            self._abort_after(FIRST_FRAME_S, "no HELLO in time", "hello_timeout")
+            self._abort_timer.set(FIRST_FRAME_S, self.abort, "no HELLO in time", "hello_timeout")
         self.peer = identity.node
         self.transport.registerProducer(self, streaming=True)
         if self._owner is not None:
@@ -204,7 +205,7 @@ class Channel(Protocol):
                 frame = decode_frame(body)
                 if not self.has_received:
                     self.has_received = True
-                    self._clear_abort_timer()
+                    self._abort_timer.cancel()
                 owner.on_frame(self, frame)
         except RemoteProtocolError as error:
             self.abort(str(error), error.reason)
@@ -248,8 +249,8 @@ class Channel(Protocol):
     def pauseProducing(self) -> None:
         """Pause sending: the transport's buffer is full, until the peer has read some of it."""
         self._is_paused = True
-        if self._stall_timer is None:
-            self._stall_timer = self._reactor.callLater(STALL_S, self._on_stall)
+        if not self._stall_timer.is_set:
+            self._stall_timer.set(STALL_S, self.abort, f"it has read nothing for {STALL_S:g} s", "unread")
 
     def resumeProducing(self) -> None:
         """Resume sending: the transport's buffer has drained."""
@@ -259,18 +260,14 @@ class Channel(Protocol):
             self.abort("it closed the connection", fault="")
             return
         self._is_paused = False
-        self._clear_stall_timer()
+        self._stall_timer.cancel()
         self._report_progress()
         self._flush()
 
     def stopProducing(self) -> None:
         """Stop sending for good: the transport takes no more bytes."""
         self._is_paused = True
-        self._clear_stall_timer()
-
-    def _on_stall(self) -> None:
-        self._stall_timer = None
-        self.abort(f"it has read nothing for {STALL_S:g} s", "unread")
+        self._stall_timer.cancel()
 
     def _report_progress(self) -> None:
         """Notify the owner that bytes move: even an unfinished long frame shows that the peer is alive."""
@@ -298,7 +295,7 @@ class Channel(Protocol):
             return
         self._owner = None
         self._is_closing = True
-        self._abort_after(CLOSE_S, reason="", fault="")
+        self._abort_timer.set(CLOSE_S, self.abort, "", "")
         self._flush()
 
     def abort(self, reason: str, fault: str) -> None:
@@ -319,20 +316,6 @@ class Channel(Protocol):
         if owner is not None:
             owner.on_channel_broken(self, reason, fault)
 
-    def _abort_after(self, seconds: float, reason: str, fault: str) -> None:
-        self._clear_abort_timer()
-        self._abort_timer = self._reactor.callLater(seconds, self.abort, reason, fault)
-
     def _clear_timers(self) -> None:
-        self._clear_abort_timer()
-        self._clear_stall_timer()
-
-    def _clear_stall_timer(self) -> None:
-        if self._stall_timer is not None and self._stall_timer.active():
-            self._stall_timer.cancel()
-        self._stall_timer = None
-
-    def _clear_abort_timer(self) -> None:
-        if self._abort_timer is not None and self._abort_timer.active():
-            self._abort_timer.cancel()
-        self._abort_timer = None
+        self._abort_timer.cancel()
+        self._stall_timer.cancel()

@@ -15,7 +15,6 @@ from twisted.internet.endpoints import HostnameEndpoint
 from twisted.internet.error import CannotListenError
 from twisted.internet.interfaces import (
     IAddress,
-    IDelayedCall,
     IListeningPort,
     IProtocol,
     IProtocolFactory,
@@ -53,6 +52,7 @@ from cluster.net.tls.identity import Identity
 from cluster.net.tls.link_check import LinkCheck
 from cluster.net.tls.refusal import REISSUE
 from cluster.net.udp.addresses import is_ip_address
+from cluster.timer import Timer
 from cluster.wire.messages import Frame
 
 HALF_OPEN_MAX = 64
@@ -135,14 +135,14 @@ def _name_peer(channel: Channel) -> str:
 class DialState:
     """State of dialling from `Dial` until `StopDialling`: one attempt, channel or backoff at a time."""
 
-    def __init__(self, to: NodeId) -> None:
+    def __init__(self, to: NodeId, clock: IReactorTime) -> None:
         """Start without an attempt, channel or backoff."""
         self.to = to
         self.failures = 0
         self.attempt: Deferred[IProtocol] | None = None
         self.channel: Channel | None = None
-        self.backoff_timer: IDelayedCall | None = None
-        self.silence_timer: IDelayedCall | None = None
+        self.timer = Timer(clock)
+        """Ends the backoff, or checks the open channel's silence."""
         self.last_error = ""
 
     def record_error(self, reason: str, fault: str) -> None:
@@ -155,10 +155,8 @@ class DialState:
             self.last_error = f"node {self.to}: {reason}"
 
     def cancel(self) -> None:
-        """Cancel the attempt and the timers, if there are any."""
-        for timer in (self.backoff_timer, self.silence_timer):
-            if timer is not None and timer.active():
-                timer.cancel()
+        """Cancel the attempt and the timer."""
+        self.timer.cancel()
         attempt = self.attempt
         self.attempt = None
         if attempt is not None:
@@ -264,7 +262,7 @@ class Channels:
             if self._dialling.to == to:
                 return
             self.stop_dialling(f"dialling node {to} instead")
-        self._dialling = DialState(to)
+        self._dialling = DialState(to, self._reactor)
         self._connect(self._dialling)
 
     def stop_dialling(self, reason: str) -> None:
@@ -387,7 +385,7 @@ class Channels:
         delay_s = compute_backoff(dialling.failures, first_s=REDIAL_MIN_S, max_s=REDIAL_MAX_S)
         dialling.failures += 1
         delay_s *= 1 + self._rng.uniform(-JITTER, JITTER)
-        dialling.backoff_timer = self._reactor.callLater(delay_s, self._connect, dialling)
+        dialling.timer.set(delay_s, self._connect, dialling)
 
     def _redial_if_dialled(self, channel: Channel) -> None:
         """Dial again after a dialled channel was closed; soon, if a frame had arrived on it."""
@@ -405,7 +403,7 @@ class Channels:
             delay_s = CONNECT_S
             if dialling.to in self._endpoints:  # a reload may have removed the node
                 self.check_link(dialling.to)
-        dialling.silence_timer = self._reactor.callLater(delay_s, self._watch_silence, dialling, channel)
+        dialling.timer.set(delay_s, self._watch_silence, dialling, channel)
 
     def _on_peer_reached(self, peer: NodeId) -> None:
         """Report a passed check, which also proves that a silent channel to this peer is dead."""

@@ -7,12 +7,13 @@ from functools import partial
 from ipaddress import ip_address
 
 from twisted.internet.defer import Deferred, gatherResults, maybeDeferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 
 from cluster.ids import NodeId
 from cluster.net.throttled_log import ThrottledLog
+from cluster.timer import Timer
 
 RESOLVE_INTERVAL_S = 60.0
 RESOLVE_RETRY_S = 2.0
@@ -52,7 +53,7 @@ class Addresses:
         self._active: set[NodeId] = set()
         self._trusted_until: dict[NodeId, float] = {}
         self._last_resolved: dict[str, str] = {}
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(reactor)
         self._is_running = False
 
     def get(self, node: NodeId) -> str | None:
@@ -87,11 +88,7 @@ class Addresses:
     def stop(self) -> None:
         """Stop resolving names."""
         self._is_running = False
-        self._cancel_timer()
-
-    def _cancel_timer(self) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
 
     def _resolve_silent_members(self) -> Deferred[None]:
         silent = {host for node, host in self._names.items() if node not in self._active}
@@ -100,10 +97,10 @@ class Addresses:
         return lookups.addCallback(self._schedule_next_round)
 
     def _schedule_next_round(self, _results: Iterable[None]) -> None:
-        self._cancel_timer()  # a reload starts a round beside the regular one
+        self._timer.cancel()  # a reload starts a round beside the regular one
         if self._is_running and self._names:
             is_settled = not self._dynamic and self._names.keys() <= self._addresses.keys()
-            self._timer = self._reactor.callLater(
+            self._timer.set(
                 RESOLVE_INTERVAL_S if is_settled else RESOLVE_RETRY_S, self._resolve_silent_members
             )
 

@@ -13,12 +13,13 @@ import socket
 from collections import OrderedDict
 from collections.abc import Callable, Iterable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
 from cluster.ids import NodeId
 from cluster.net.udp import bpf as packet_filter
 from cluster.net.udp.bpf import SOURCES_MAX
+from cluster.timer import Timer
 
 FLOOD_THRESHOLD = 1000
 """Refused datagrams in `WINDOW_S` that make a flood; a misconfigured cluster nearby causes some hundred."""
@@ -54,16 +55,14 @@ class FloodGuard:
         self._window_ends = 0.0
         self._refusals = 0
         self._drops_at_review = 0
-        self._review_timer: IDelayedCall | None = None
+        self._review_timer = Timer(reactor)
         self._log = Logger(namespace="cluster.net.udp.flood_guard")
 
     def set_socket(self, sock: socket.socket | None) -> None:
         """Guard this socket from now on, which has no filter yet; None if there is no socket."""
         self._sock = sock
         self.filtering = False
-        if self._review_timer is not None and self._review_timer.active():
-            self._review_timer.cancel()
-        self._review_timer = None
+        self._review_timer.cancel()
 
     @property
     def dropped(self) -> int:
@@ -112,10 +111,9 @@ class FloodGuard:
 
     def _schedule_review(self) -> None:
         self._drops_at_review = self.dropped
-        self._review_timer = self._reactor.callLater(FILTER_S, self._review_filter)
+        self._review_timer.set(FILTER_S, self._review_filter)
 
     def _review_filter(self) -> None:
-        self._review_timer = None
         if self._sock is None or not self.filtering:
             return
         new_drops = (self.dropped - self._drops_at_review) % 2**32  # the kernel's counter wraps

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 
 from twisted.internet.defer import Deferred, succeed
 from twisted.internet.error import CannotListenError, MessageLengthError
-from twisted.internet.interfaces import IDelayedCall, IListeningPort, IReactorTime, IReactorUDP
+from twisted.internet.interfaces import IListeningPort, IReactorTime, IReactorUDP
 from twisted.internet.protocol import DatagramProtocol
 from twisted.logger import Logger
 
@@ -18,6 +18,7 @@ from cluster.ids import Boot, NodeId
 from cluster.net.throttled_log import ThrottledLog
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
+from cluster.timer import Timer
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Datagram
 from cluster.wire.sealing import DATAGRAM_MAX, ClaimedId, Opener, Sealer
@@ -79,7 +80,7 @@ class DatagramPort(DatagramProtocol):
         self._log = ThrottledLog(reactor, self._logger)
         self._bind_address: Address | None = None
         self._port: IListeningPort | None = None
-        self._rebinding: IDelayedCall | None = None
+        self._rebinding = Timer(reactor)
 
     def listen(self, interface: str, port: int) -> None:
         """Bind; `interface` is an IP address.
@@ -101,8 +102,7 @@ class DatagramPort(DatagramProtocol):
         """Close the socket."""
         self._bind_address = None
         self._addresses.stop()
-        if self._rebinding is not None and self._rebinding.active():
-            self._rebinding.cancel()
+        self._rebinding.cancel()
         port = self._port
         self._port = None
         return succeed(None) if port is None else port.stopListening() or succeed(None)
@@ -201,14 +201,14 @@ class DatagramPort(DatagramProtocol):
         self._port = None
         self.failed["port_lost"] += 1
         self._log.warning("port lost", "the UDP socket failed: opening it again")
-        self._rebinding = self._reactor.callLater(REBIND_S, self._rebind)
+        self._rebinding.set(REBIND_S, self._rebind)
 
     def _rebind(self) -> None:
         try:
             self._bind()
         except Exception as error:  # whatever it is, the next try may work
             self._log.warning("rebind", "the UDP socket can't be opened: {reason}", reason=str(error))
-            self._rebinding = self._reactor.callLater(REBIND_S, self._rebind)
+            self._rebinding.set(REBIND_S, self._rebind)
 
     def _bind(self) -> None:
         if self._bind_address is None:

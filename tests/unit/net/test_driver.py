@@ -75,13 +75,18 @@ class World:
             datagrams=self._Part(self, "datagram"),
             channels=self._Part(self, "channel"),
             store=self._Part(self, "store"),
-            runs=self._Part(self, "run"),
+            perform_run_effect=self._perform_run_effect,
             respond=self.done.append,
             log=self.done.append,
             stream_progress=self.done.append,
             on_stopped=lambda: self.done.append("stopped"),
         )
         self.driver = Driver(self.core, self.clock, adapters)
+
+    def _perform_run_effect(self, effect: Any) -> None:
+        self.done.append(effect)
+        if isinstance(effect, fx.StartRun):
+            self.on_start_run()
 
     def _write_later(self) -> Deferred[None]:
         self.writing.append(Deferred())
@@ -97,8 +102,6 @@ class World:
                 self._world.done.append((f"{self._name}.{method}", *args))
                 if method == "send":
                     self._world.on_send()
-                if method == "start":
-                    self._world.on_start_run()
                 return self._world.store_write() if method == "write" else None
 
             return call
@@ -134,9 +137,9 @@ def test_effects_are_performed_in_order(world: World) -> None:
         ("channel.dial", NodeId(2)),
         ("channel.stop_dialling", "why"),
         ("channel.close", 7, "why"),
-        ("run.start", JOB, 9.0),
-        ("run.stop", "a"),
-        ("run.resend_progress", "a"),
+        fx.StartRun(JOB, 9.0),
+        fx.StopRun("a"),
+        fx.ResendProgress("a"),
         progress,
         answer,
         log,

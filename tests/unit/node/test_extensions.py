@@ -22,7 +22,7 @@ def test_each_path_of_disabled_exercises_returns_404_with_the_setting(disabled):
         response, body = disabled.fetch(route.method, path)
         assert response.code == 404, route
         assert b"`gateway.exercises`" in body, route
-        assert b"`gateway.exercises`" in disabled.resource.refuse_body(path.encode()).body, route
+        assert b"`gateway.exercises`" in disabled.resource.site.refuse_body(path.encode()).body, route
 
 
 def test_another_unknown_path_does_not_name_the_setting(disabled):

@@ -17,7 +17,7 @@ from cluster.config.tokens import Token, digest_of
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.fake_gateway import Gateway
 from tests.support.http_connection import Connection
 
@@ -83,13 +83,13 @@ def gateway() -> Gateway:
 
 @pytest.fixture
 def site(gateway: Gateway) -> BoundedSite:
-    return make_site(
+    return BoundedSite(
         gateway.resource,
         gateway.settings,
         Clock(),
         gateway.observer.responded,
-        gateway.resource.check_early,
-        gateway.resource.refuse_body,
+        gateway.resource.site.check_early,
+        gateway.resource.site.refuse_body,
     )
 
 
@@ -166,7 +166,7 @@ def test_a_program_counts_once(gateway: Gateway, site: BoundedSite) -> None:
 )
 def test_no_spelling_of_a_path_leads_around_it(gateway: Gateway, path: str) -> None:
     """Every path that is routed to an endpoint that takes bodies is checked; the others give 404."""
-    refused = gateway.resource.check_early(path.encode(), lambda _name: None)
+    refused = gateway.resource.site.check_early(path.encode(), lambda _name: None)
     routed = gateway.fetch("PUT" if "fil" in path else "POST", path)[0].code != 404
     assert isinstance(refused, Reply) == routed
 
@@ -198,12 +198,12 @@ def test_every_endpoint_that_takes_a_body_is_looked_at(gateway: Gateway) -> None
 
 def test_where_nobody_is_asked_every_body_is_read() -> None:
     gateway = Gateway()
-    site = make_site(
+    site = BoundedSite(
         gateway.resource,
         gateway.settings,
         Clock(),
-        check_early=gateway.resource.check_early,
-        refuse_body=gateway.resource.refuse_body,
+        check_early=gateway.resource.site.check_early,
+        refuse_body=gateway.resource.site.refuse_body,
     )
     assert begin(site, "POST", "/v1/run", "")[0] == 0
 
@@ -241,8 +241,8 @@ def test_where_no_bodies_are_taken_nobody_can_fill_the_capacity_of_others(
 
 def test_a_node_that_takes_no_programs_holds_no_bodies(gateway: Gateway) -> None:
     peer = node_resource(gateway.node_context)
-    site = make_site(
-        peer, gateway.settings, Clock(), check_early=peer.check_early, refuse_body=peer.refuse_body
+    site = BoundedSite(
+        peer, gateway.settings, Clock(), check_early=peer.site.check_early, refuse_body=peer.site.refuse_body
     )
     assert begin(site, "POST", "/v1/run", "")[0] == 404
     assert begin(site, "POST", "/v1/cluster", "")[0] == 413
@@ -262,7 +262,7 @@ def test_a_token_that_is_taken_back_while_the_body_arrives_runs_nothing(
 
 def test_a_path_is_the_same_however_it_is_written() -> None:
     gateway = Gateway(GatewaySettings(source_bytes=5000, request_bytes=1000))
-    site = make_site(gateway.resource, gateway.settings, Clock())
+    site = BoundedSite(gateway.resource, gateway.settings, Clock())
     for path in ("/v1/run", "/%761/run"):
         head = f"POST {path} HTTP/1.1\r\nHost: g\r\nContent-Length: 2000\r\n\r\n"
         assert Connection(site).send(head.encode()).startswith(b"HTTP/1.1 413 "), path

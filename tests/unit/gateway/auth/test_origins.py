@@ -18,7 +18,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.auth import origins as module
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.fake_gateway import Gateway, returned
 from tests.support.http_connection import Connection, Transport
 
@@ -53,9 +53,9 @@ def site_of(
         gateway.access.needed = True
         gateway.access.replace([Token(name="ann", sha256=digest_of("ann's"), rate=1.0, burst=1)])
     resource = gateway.resource
-    site = make_site(
+    site = BoundedSite(
         *(resource, settings, Clock(), gateway.observer.responded),
-        *(resource.check_early, resource.refuse_body, resource.site.origins),
+        *(resource.site.check_early, resource.site.refuse_body, resource.site.origins),
     )
     return site, gateway
 
@@ -250,7 +250,7 @@ def test_a_page_can_not_make_this_machine_its_own_server(host: str, refused: boo
         assert (ask(site, *sent, "Accept-Language: en", host=host)[0] == 403) == refused
         assert ask(site, *sent, host=host)[0] != 403, "programs may use any name"
     peer = node_resource(gateway.node_context)
-    its = make_site(peer, GatewaySettings(cors_origins=("http://blog.example:8888",)), Clock())
+    its = BoundedSite(peer, GatewaySettings(cors_origins=("http://blog.example:8888",)), Clock())
     assert (ask(its, "GET", "/logs/summary", "Accept-Language: en", host=host)[0] == 403) == refused
     tokens, _ = site_of(tokens=True)
     assert ask(tokens, "GET", "/cluster-info", "Accept-Language: en", host=host)[0] == 200

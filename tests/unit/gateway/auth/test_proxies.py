@@ -12,7 +12,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.proxies import HOPS_MAX, Proxies
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.fake_gateway import Gateway
 from tests.support.http_connection import Connection
 
@@ -71,7 +71,7 @@ def test_a_body_counts_for_the_client_whom_a_trusted_proxy_names(
     peer: IPv4Address | IPv6Address, holder: str
 ) -> None:
     gateway = Gateway()
-    site = make_site(gateway.resource, GatewaySettings(trusted_proxies=TRUSTED), Clock())
+    site = BoundedSite(gateway.resource, GatewaySettings(trusted_proxies=TRUSTED), Clock())
     head = b"POST /v1/run HTTP/1.1\r\nHost: g\r\nX-Forwarded-For: 192.0.2.7\r\nContent-Length: 9\r\n\r\n"
     Connection(site, address=peer).send(head + b"x")
     assert dict(site.bodies.holders) == {holder: 1}

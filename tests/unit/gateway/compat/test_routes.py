@@ -65,7 +65,7 @@ def arrived(gateway: Gateway, path: str, value: Any, headers: dict[str, str] | N
 def test_a_gateway_without_tokens_ignores_keys(ask: Callable[..., Any], key: dict[str, str]) -> None:
     """Clients have one in their settings from the start, or from the server that they used before."""
     gateway = a_gateway()
-    assert gateway.resource.check_early(ask()[0].encode(), key.get).name is None
+    assert gateway.resource.site.check_early(ask()[0].encode(), key.get).name is None
     assert arrived(gateway, *ask(), key)
     assert gateway.owner()[0] == ""
 

@@ -16,7 +16,7 @@ from cluster.core.events import RequestAbandoned
 from cluster.gateway.jobs.sse import EVENTS_MAX, KEEP_ALIVE_S, LIFE_EVENTS
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.routes.jobs import JobRoutes
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from cluster.wire.jobs import (
     Compilation,
     JobResult,
@@ -51,7 +51,7 @@ def clock() -> Clock:
 
 @pytest.fixture
 def site(gateway: Gateway, clock: Clock) -> BoundedSite:
-    return make_site(gateway.resource, GatewaySettings(), clock)
+    return BoundedSite(gateway.resource, GatewaySettings(), clock)
 
 
 @pytest.fixture

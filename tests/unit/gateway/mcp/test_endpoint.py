@@ -51,7 +51,7 @@ def test_a_missing_token_is_reported_as_the_protocols_clients_read_it(gateway: G
     status, message = refusal(gateway)
     assert status == 401
     assert "Authorization: Bearer TOKEN" in message
-    early = gateway.resource.check_early(b"/mcp", {}.get)
+    early = gateway.resource.site.check_early(b"/mcp", {}.get)
     assert (early.status, json.loads(early.body)["error"]["message"]) == (401, message)
 
 

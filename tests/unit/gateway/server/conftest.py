@@ -9,7 +9,7 @@ import pytest
 from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.fake_gateway import Gateway
 from tests.support.http_connection import Connection
 
@@ -28,7 +28,7 @@ def settings() -> GatewaySettings:
 
 @pytest.fixture
 def site(gateway: Gateway, clock: Clock, settings: GatewaySettings) -> BoundedSite:
-    return make_site(gateway.resource, settings, clock, gateway.observer.responded)
+    return BoundedSite(gateway.resource, settings, clock, gateway.observer.responded)
 
 
 @pytest.fixture

@@ -35,7 +35,7 @@ from cluster.gateway.server.body_stream import (
     text_of,
     with_runs,
 )
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from cluster.wire.jobs import Compilation, DataFile, JobResult, Run, TestVerdict, UnitTest, Verdict
 from cluster.wire.windows import Picture
 from tests.support.event_streams import events_of, post
@@ -117,7 +117,7 @@ def clock() -> Clock:
 
 @pytest.fixture
 def connect(gateway: Gateway, clock: Clock) -> Connect:
-    site = make_site(gateway.resource, GatewaySettings(), clock)
+    site = BoundedSite(gateway.resource, GatewaySettings(), clock)
     return lambda *address: Reader(site, *address)
 
 
@@ -360,7 +360,7 @@ def test_logs_that_nobody_reads_count_too(gateway: Gateway, clock: Clock, peer: 
     resource = node_resource(gateway.node_context) if peer else gateway.resource
     gateway.logs.text[Level.VERBOSE] = b"a line\n" * 300_000
     resource.site._outgoing = outgoing = Outgoing(gateway.clock, bytes_max=1_400_000)
-    site = make_site(resource, GatewaySettings(), clock)
+    site = BoundedSite(resource, GatewaySettings(), clock)
     readers = [Reader(site) for _ in range(3)]
     for reader in readers:
         reader.get("/logs/verbose?lines=50000")
@@ -379,7 +379,7 @@ def test_downloads_of_a_script_wait_for_their_turn_and_shut_out_nobody(
     monkeypatch.setattr("cluster.gateway.routes.assets.read_pages", lambda _package: {"libraries.js": script})
     monkeypatch.setattr("cluster.gateway.server.download_queue.DOWNLOADS_MAX", 4)
     gateway = Gateway(GatewaySettings())
-    site = make_site(gateway.resource, GatewaySettings(), gateway.clock)
+    site = BoundedSite(gateway.resource, GatewaySettings(), gateway.clock)
     readers = [Reader(site, host) for host in [*["192.0.2.1"] * 5, "192.0.2.2"]]
 
     def list_statuses() -> list[bytes]:

@@ -11,7 +11,7 @@ from twisted.internet.task import Clock
 from cluster.client.trust import read_authorities
 from cluster.config import GatewaySettings
 from cluster.errors import EnvironmentFault
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite
 from cluster.net.clock import unix_seconds
 from cluster.net.tls.https_certificate import HttpsCertificate
 from tests.support.fake_gateway import OWNER_TOKEN, Gateway
@@ -123,7 +123,7 @@ def test_an_unusable_ca_file_is_an_error(authority):
     ],
 )
 def test_other_hosts_may_only_probe_without_tls(gateway, peer, path, status):
-    site = make_site(gateway.resource, GatewaySettings(), Clock())
+    site = BoundedSite(gateway.resource, GatewaySettings(), Clock())
     site.tls_options = object
     transport = Transport(IPv4Address("TCP", "192.0.2.1", 8888), IPv4Address("TCP", peer, 50000))
     request = f"GET {path} HTTP/1.1\r\nHost: g\r\nX-Forwarded-For: 127.0.0.1\r\n\r\n"
@@ -134,7 +134,7 @@ def test_other_hosts_may_only_probe_without_tls(gateway, peer, path, status):
 
 @pytest.mark.parametrize(("peer", "status"), [("192.0.2.2", 400), ("127.0.0.1", 200)])
 def test_a_probe_that_exposes_a_token_is_refused(gateway, peer, status):
-    site = make_site(gateway.resource, GatewaySettings(), Clock())
+    site = BoundedSite(gateway.resource, GatewaySettings(), Clock())
     site.tls_options = object
     transport = Transport(IPv4Address("TCP", "192.0.2.1", 8888), IPv4Address("TCP", peer, 50000))
     request = b"GET /v1/cluster HTTP/1.1\r\nHost: g\r\nAuthorization: Bearer secret\r\n\r\n"
@@ -155,7 +155,7 @@ def test_a_probe_that_exposes_a_token_is_refused(gateway, peer, status):
 )
 def test_owner_token_from_another_host_needs_https_or_a_setting(peer, settings, status):
     gateway = Gateway(GatewaySettings(**settings))
-    site = make_site(gateway.resource, gateway.settings, Clock())
+    site = BoundedSite(gateway.resource, gateway.settings, Clock())
     transport = Transport(IPv4Address("TCP", "192.0.2.1", 8888), IPv4Address("TCP", peer, 50000))
     request = f"GET /v1/jobs HTTP/1.1\r\nHost: g\r\nAuthorization: Bearer {OWNER_TOKEN}\r\n\r\n"
     response = Connection(site, transport).send(request.encode())

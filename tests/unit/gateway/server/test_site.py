@@ -16,7 +16,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.logs import FOLLOW_BACKLOG_MAX
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
-from cluster.gateway.server.site import BoundedSite, make_site
+from cluster.gateway.server.site import BoundedSite
 from tests.support.fake_gateway import Gateway, returned
 from tests.support.http_connection import Connection
 
@@ -39,7 +39,7 @@ def test_bodies_together_are_bounded(connect: Connect, gateway: Gateway, site: B
 
 
 def test_a_503_of_the_server_itself_is_logged(connect, gateway, site):
-    site.log_reply = gateway.resource.log_reply
+    site.log_reply = gateway.resource.site.unavailable_log.record
     whole = HEAD + b"Content-Length: 900\r\n\r\n" + b"x" * 900
     connect().send(whole)
     assert connect().send(whole).startswith(b"HTTP/1.1 503 ")
@@ -49,7 +49,7 @@ def test_a_503_of_the_server_itself_is_logged(connect, gateway, site):
 
 @pytest.mark.parametrize("limit", [{"connections_max": 4}, {"pending_bytes": 2000}])
 def test_a_site_lacks_spare_capacity_while_requests_hold_a_quarter_of_a_limit(gateway, clock, limit):
-    site = make_site(gateway.resource, GatewaySettings(**limit), clock)
+    site = BoundedSite(gateway.resource, GatewaySettings(**limit), clock)
     connection = Connection(site)
     assert site.has_spare_capacity()
     connection.send(HEAD + b"Content-Length: 500\r\n\r\n" + b"x" * 500)
@@ -62,7 +62,7 @@ def test_a_site_lacks_spare_capacity_while_requests_hold_a_quarter_of_a_limit(ga
 def test_bodies_of_one_client_shut_out_no_other(gateway: Gateway, clock: Clock) -> None:
     """A tenant, or an address, may use half of the capacity for bodies, complete or not."""
     settings = GatewaySettings(source_bytes=1000, pending_bytes=4000)
-    site = make_site(
+    site = BoundedSite(
         gateway.resource, settings, clock, check_early=lambda _path, header, _at: Caller(header("X-Tenant"))
     )
     part = HEAD + b"X-Tenant: %b\r\nContent-Length: 1000\r\n\r\n" + b"x" * 500
@@ -118,7 +118,7 @@ def test_every_status_line_has_the_name_of_its_status(gateway: Gateway, clock: C
     def check_early(path: bytes, _header: Header, _address: str) -> Reply | None:
         return late if path == b"/v1/jobs" else None
 
-    site = make_site(gateway.resource, gateway.settings, clock, check_early=check_early)
+    site = BoundedSite(gateway.resource, gateway.settings, clock, check_early=check_early)
     head = b"POST %b HTTP/1.1\r\nHost: g\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}"
     for sent, line in (
         (head % b"/v1/run", b"HTTP/1.1 422 Unprocessable "),  # Entity, or Content from Python 3.13 on

@@ -10,7 +10,7 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
 from cluster.gateway.server.connection import INTERIM
-from cluster.gateway.server.site import make_site
+from cluster.gateway.server.site import BoundedSite
 from cluster.gateway.server.time_budget import TURN_S, WINDOW_S, TimeBudget
 from tests.support.fake_gateway import Gateway
 from tests.support.http_connection import Connection
@@ -83,7 +83,7 @@ def test_what_fails_holds_up_nobody() -> None:
 def test_a_client_that_waits_for_its_turn_may_send_on_and_may_leave(gateway: Gateway) -> None:
     """Data from a waiting client is kept until its turn; requests of a client that left are dropped."""
     clock = Clock()
-    site = make_site(gateway.resource, GatewaySettings(), clock)
+    site = BoundedSite(gateway.resource, GatewaySettings(), clock)
     held: list[Callable[[], None]] = []
     site.time_budget.do = held.append
     stays, leaves = Connection(site), Connection(site)
@@ -106,7 +106,7 @@ def test_a_client_that_closes_its_sending_side_while_it_waits_gets_its_response(
     gateway: Gateway, version: bytes, *, cut: bool
 ) -> None:
     """A client that waits for its turn is treated like one whose request is being handled."""
-    site = make_site(gateway.resource, GatewaySettings(), Clock())
+    site = BoundedSite(gateway.resource, GatewaySettings(), Clock())
     held: list[Callable[[], None]] = []
     site.time_budget.do = held.append
     client = Connection(site)

@@ -255,7 +255,7 @@ def test_a_key_set_with_only_short_keys_is_refused_with_the_size(world):
 
 def test_forms_are_bounded_and_rate_limited_before_they_are_read(world):
     def check(length):
-        checked = world.gateway.resource.check_early(
+        checked = world.gateway.resource.site.check_early(
             b"/lti/launch", {"Content-Length": length}.get, "@10.0.0.1"
         )
         return getattr(checked, "status", None)
