@@ -102,6 +102,13 @@ class HttpProblem(ClusterError):
         self.doubts = doubts
 
 
+class BadRequest(HttpProblem):
+    """A request that is refused with 400."""
+
+    def __init__(self, detail: str) -> None:
+        super().__init__(HTTPStatus.BAD_REQUEST, detail)
+
+
 def invalid(path: str, message: str, code: str = "") -> HttpProblem:
     """Return the refusal of a JSON request for the value at a path, such as `$.limits.wall_s`."""
     return HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"{path}: {message}", path=path, code=code)

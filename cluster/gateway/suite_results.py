@@ -1,4 +1,4 @@
-"""The result of all tests of a program: its points, and unit tests as text."""
+"""Sums up a result: its points, and its unit tests and output for interfaces that know only one run."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from msgspec import UNSET, UnsetType
 
 from cluster.api.protection import explain
 from cluster.api.schemas import UnverifiedReason
+from cluster.wire.interleaving import merge_output
 from cluster.wire.jobs import JobResult, Refusal, Run, TestVerdict, UnitTest, Verdict
 
 
@@ -72,3 +73,13 @@ def tests_text(tests: Iterable[UnitTest]) -> str:
         if test.message and test.verdict is not TestVerdict.PASSED:
             lines.extend(f"    {line}" for line in test.message.splitlines())
     return "\n".join((*lines, ""))
+
+
+def printed_output(run: Run) -> bytes:
+    """Return stdout, followed by the value of `run()`, for which the drop-in APIs have no field."""
+    return run.stdout + (run.value or b"")
+
+
+def merged_output(run: Run) -> bytes:
+    """Return `printed_output` and stderr in the order in which they were written."""
+    return merge_output(msgspec.structs.replace(run, stdout=printed_output(run)))

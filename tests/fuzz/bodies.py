@@ -83,8 +83,8 @@ def jobe_run(data: bytes) -> None:
         )
     except jobe.Overload:
         return
-    except jobe.JobeError as error:
-        _said(error.status, error.text)
+    except HttpProblem as error:
+        _said(error.status, error.detail)
         return
     _sendable(program)
 
@@ -93,8 +93,8 @@ def piston_execute(data: bytes) -> None:
     """`POST /api/v2/execute`."""
     try:
         program, version = piston.program_of(data, VERSIONS, VERSIONS[0], USUAL, HIGHEST, SOURCE_MAX)
-    except piston.PistonError as error:
-        _said(400, str(error))
+    except HttpProblem as error:
+        _said(error.status, error.detail)
         return
     require(version in VERSIONS, "a version that is there")
     _sendable(program)

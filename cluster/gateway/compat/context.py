@@ -1,20 +1,23 @@
-"""The context that all drop-in interfaces share, and running a program with it."""
+"""The context that all drop-in interfaces share."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import attrs
 
+from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.compat.java_options import IgnoredOptions
-from cluster.gateway.compat.support_files import runnable
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
-from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.server.offloader import weigh_program
+from cluster.gateway.problems import Reply
+from cluster.gateway.routes.context import RouteContext, weigh_response
+from cluster.gateway.routes.responses import cache_headers, entry_headers
+from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import correlation_of
-from cluster.wire.jobs import Program
 from cluster.wire.runtimes import feature_release
 
 
@@ -34,14 +37,17 @@ class CompatContext(RouteContext):
             correlation=correlation_of(request),
         )
 
-    async def run_for(self, request: Request, program: Program, caller: Caller) -> JobResponse:
-        return await self.run(await self.make_runnable(program, caller), self.options_for(request, caller))
-
-    async def make_runnable(self, program: Program, caller: Caller) -> Program:
-        """Have the offloader apply `support_files.runnable`."""
-        return await self.jobs.offloader.run(
-            weigh_program(program), caller.name or "", lambda: runnable(program, self.jobs.unsupported)
-        )
+    def reply_with(
+        self,
+        request: Request,
+        response: JobResponse,
+        translate: Callable[[JobResponse], object],
+        headers: dict[str, str],
+    ) -> Deferred[Reply]:
+        """Have the offloader translate and encode a result, which may be large."""
+        headers = headers | cache_headers(response) | entry_headers(response)
+        size = weigh_response(response)
+        return self.offload(request, size, lambda: encode_large_reply(translate(response), headers=headers))
 
     @property
     def default_version(self) -> str:

@@ -30,7 +30,7 @@ _SHOWN = 80
 TEXT_MAX = 8192
 """Characters of options that are read: a request has capacity for millions of them."""
 
-_RELEASE = frozenset({"--release", "--source", "-source"})
+RELEASE = frozenset({"--release", "--source", "-source"})
 _FLAGS: dict[str, tuple[str, Any]] = {
     **dict.fromkeys(("-ea", "-enableassertions", "-ea:...", "-enableassertions:..."), ("assertions", True)),
     **dict.fromkeys(("-da", "-disableassertions"), ("assertions", False)),
@@ -41,7 +41,7 @@ _FLAGS: dict[str, tuple[str, Any]] = {
 _IMPLIED = frozenset({"-Xrs", "-encoding UTF-8", "-encoding UTF8"})
 """Options that ask for nothing but what every program gets."""
 _CLASS_PATH = frozenset({"-cp", "-classpath", "--class-path"})
-_WITH_VALUE = _CLASS_PATH | {
+WITH_VALUE = _CLASS_PATH | {
     "-target",
     "--target",
     "-encoding",
@@ -104,7 +104,7 @@ def read_options(
             chosen[field] = setting
         elif word.startswith("-D"):
             _set_property(properties, name[2:], value, ignored)
-        elif name in _RELEASE:
+        elif name in RELEASE:
             release = feature_release_of(value or next(words, ""))
             if release is None:
                 ignored(word)
@@ -121,7 +121,7 @@ def read_options(
             lint.append("deprecation")
         elif word.partition(":")[0] == _LINT:
             lint.extend(_warnings(word, ignored))
-        elif word in _WITH_VALUE:
+        elif word in WITH_VALUE:
             value = next(words, "")
             if not (_is_beside(value) if word in _CLASS_PATH else f"{word} {value.upper()}" in _IMPLIED):
                 ignored(f"{word} {value}")

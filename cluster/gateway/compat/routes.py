@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from typing import Any
 
 import attrs
 
@@ -14,7 +15,7 @@ from cluster.gateway.compat.sandboxfusion.routes import SandboxFusion
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.interfaces import Interface
 
-INTERFACES: Mapping[str, Callable[[CompatContext], Interface]] = {
+INTERFACES: Mapping[str, Callable[[CompatContext], Interface[Any]]] = {
     "jobe": Jobe,
     "piston": Piston,
     "judge0": Judge0,
@@ -26,7 +27,7 @@ OPEN_TO_PAGES = frozenset({"jobe", "judge0"})
 page."""
 
 
-def compat_interfaces(shared: RouteContext) -> dict[str, Interface]:
+def compat_interfaces(shared: RouteContext) -> dict[str, Interface[Any]]:
     """Create the enabled interfaces, by name."""
     context = CompatContext(**attrs.asdict(shared, recurse=False))
     return {name: INTERFACES[name](context) for name in shared.settings.compat.interfaces}

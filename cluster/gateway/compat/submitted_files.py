@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import binascii
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 import msgspec
 
@@ -13,15 +14,21 @@ from cluster.archives.zip_file import list_zip
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.limits import FRAME_MAX, MIB, Limits
+from cluster.source.declarations import read_declarations
 from cluster.wire.jobs import DataFile, Program, Source, Support
 
 PROGRAM_MAX = FRAME_MAX - 8 * MIB
 """Maximum bytes of one program with its files and input: all of it is sent in one frame."""
 
 _SOURCE = re.compile(FILE_NAME)
-_BINARIES = (".class", ".jar")
+BINARIES = (".class", ".jar")
 _LISTED_MAX = 10 * FILES_MAX
 """Maximum entries of an archive, folders included: a list of a hundred thousand takes seconds to read."""
+
+_URL_SAFE = bytes.maketrans(b"-_", b"+/")
+
+MAIN = "Main"
+"""The only class that Judge0 and SandboxFusion start."""
 
 
 class Contents(msgspec.Struct, frozen=True):
@@ -40,8 +47,8 @@ def sort_contents(named: Iterable[tuple[str, bytes]], limits: Limits) -> Content
     """Java files become sources, all others data files in the program's working directory.
 
     Raises:
-        Unusable: a name leads out of the working directory or occurs twice, a source is not UTF-8, or there
-            are too many files or bytes.
+        InvalidFiles: a name leads out of the working directory or occurs twice, a source is not UTF-8, or
+            there are too many files or bytes.
     """
     sources: dict[str, str] = {}
     others: list[tuple[str, bytes]] = []
@@ -60,20 +67,6 @@ def sort_contents(named: Iterable[tuple[str, bytes]], limits: Limits) -> Content
     )
 
 
-def support_of(files: Iterable[DataFile]) -> Support | None:
-    """Return the files in which compiler and JVM look for classes that a program uses; None: there are none.
-
-    A source that is not UTF-8 is no error, as it may be one that no program uses.
-    """
-    files = tuple(files)
-    sources = (file for file in files if is_source_name(file.name))
-    support = Support(
-        tuple(Source(file.name, file.data.decode(errors="replace")) for file in sources),
-        tuple(file for file in files if file.name.endswith(_BINARIES)),
-    )
-    return support if support.sources or support.binaries else None
-
-
 def size_error(program: Program, source_bytes: int) -> str:
     """Why a program is too large; empty when it is not."""
     beside = program.support.sources if program.support is not None else ()
@@ -89,7 +82,7 @@ def as_text(name: str, data: bytes) -> str:
     """Decode a source's text.
 
     Raises:
-        Unusable: it is not UTF-8.
+        InvalidFiles: it is not UTF-8.
     """
     try:
         return data.decode()
@@ -115,3 +108,52 @@ def unpack(archive: bytes, most_bytes: int) -> list[tuple[str, bytes]]:
         return [(file.name, file.read(most_bytes)) for file in files]
     except ArchiveError as error:
         raise InvalidFiles(f"the archive can't be read: {error}") from error
+
+
+def with_files(program: Program, named: Sequence[tuple[str, bytes]]) -> Program:
+    """Return the program with files in its working directory, in which compiler and JVM find classes, too.
+
+    Raises:
+        InvalidFiles: a name leads out of that directory or occurs twice, or the files are too many or large.
+    """
+    if len(named) > FILES_MAX:
+        raise InvalidFiles(f"{len(named)} files: at most {FILES_MAX} are allowed")
+    files = data_files(named, program.limits.tmp_bytes)
+    return with_support(program, files, files)
+
+
+def with_support(program: Program, files: Iterable[DataFile], searched: Iterable[DataFile]) -> Program:
+    """Return the program with `files` in its working directory, and with the classes among `searched`.
+
+    As for a `javac` of one file, only the sources that the program uses are compiled. So one that is not
+    UTF-8 is no error.
+    """
+    sources, binaries = [], []
+    for file in searched:
+        if is_source_name(file.name):
+            sources.append(Source(file.name, file.data.decode(errors="replace")))
+        elif file.name.endswith(BINARIES):
+            binaries.append(file)
+    return msgspec.structs.replace(
+        program,
+        files=tuple(file for file in files if file not in binaries),  # these lie there anyway
+        support=Support(tuple(sources), tuple(binaries)) if sources or binaries else None,
+    )
+
+
+def from_base64(text: str) -> bytes:
+    """Decode base64 as the other systems do: padding may be missing, and other characters are skipped.
+
+    Raises:
+        ValueError: its number of characters is none that any data has.
+    """
+    return binascii.a2b_base64(text.encode("ascii", "ignore").translate(_URL_SAFE).rstrip(b"=\n ") + b"==")
+
+
+def name_source(text: str, source_bytes: int) -> Source:
+    """Name the source of an interface whose original always compiles `Main.java`.
+
+    A text that declares `Main` gets that name, so that javac rejects what it rejects in the original. Any
+    other text stays unnamed, and the compiler names it after its public class.
+    """
+    return Source(f"{MAIN}.java" if MAIN in read_declarations(text[:source_bytes]).names() else "", text)

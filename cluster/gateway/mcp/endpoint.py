@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import importlib.util
 import logging
-from collections.abc import AsyncIterator, Iterable
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from functools import partial
 from http import HTTPStatus
@@ -20,8 +20,8 @@ from twisted.web.server import Request
 from cluster.api.requests import encode_request
 from cluster.api.schemas import Problem, ProgramResult, RunRequest, Runtimes
 from cluster.errors import JobError, Unavailable
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.jobs.jobs import shielded
@@ -50,14 +50,15 @@ _REFUSED = -32000
 """The JSON-RPC code of errors that belong to no method; the message reports more."""
 
 
-class Mcp(Interface):
+class Mcp(Interface[RouteContext]):
     """The endpoint. `javacluster node` has loaded the SDK before the reactor runs."""
 
     _log = Logger()
 
     def __init__(self, context: RouteContext) -> None:
         """Start the SDK's application, if the SDK is installed."""
-        self._context = context
+        super().__init__(context)
+        self.body_paths = {PATH: Access.spend}
         # The protocol asks for this check of every request; the gateway's own leaves some to browsers.
         self._origins = Origins(context.settings.cors_origins, lambda: context.access.needed)
         self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
@@ -69,8 +70,9 @@ class Mcp(Interface):
         else:
             self._bridge = Bridge(context.node.clock, self._application)
 
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        return (GuardedRoute(PATH, self._context.authorization, refused),)
+    def refuse(self, problem: HttpProblem) -> Reply:
+        error = {"jsonrpc": "2.0", "id": None, "error": {"code": _REFUSED, "message": problem.detail}}
+        return encode_reply(error, problem.status, problem.headers)
 
     def drain(self, timeout_s: float) -> Deferred[None]:
         """Return a Deferred that fires once all calls have their responses, or after the timeout.
@@ -87,19 +89,14 @@ class Mcp(Interface):
     @route("POST", PATH, to=PROGRAMS)
     async def message(self, request: Request) -> Reply:
         """Respond to a message of the Model Context Protocol."""
-        try:
-            if not self._origins.may_call(PATH.encode(), request.getHeader):
-                text = (
-                    "this web page may not call the gateway: `gateway.cors_origins` lists the permitted ones"
-                )
-                raise HttpProblem(HTTPStatus.FORBIDDEN, text)
-            caller = self._context.sender(request)
-            body = body_of(request)
-            await self._context.offload(request, len(body), lambda: check_json_limits(body))
-            if self._bridge is None:
-                raise HttpProblem(HTTPStatus.NOT_IMPLEMENTED, MISSING)
-        except HttpProblem as problem:
-            return refused(problem)
+        if not self._origins.may_call(PATH.encode(), request.getHeader):
+            text = "this web page may not call the gateway: `gateway.cors_origins` lists the permitted ones"
+            raise HttpProblem(HTTPStatus.FORBIDDEN, text)
+        caller = self._context.sender(request)
+        body = body_of(request)
+        await self._context.offload(request, len(body), lambda: check_json_limits(body))
+        if self._bridge is None:
+            raise HttpProblem(HTTPStatus.NOT_IMPLEMENTED, MISSING)
         scope = {
             "type": "http",
             "http_version": "1.1",
@@ -185,9 +182,3 @@ class Mcp(Interface):
         assert self._bridge is not None  # noqa: S101 (as above)
         view = await self._bridge.in_reactor(known.node.view)
         return runtimes_of(view, known.settings, known.limits, known.limits_max)
-
-
-def refused(problem: HttpProblem) -> Reply:
-    """Return a refusal as the protocol's clients read it."""
-    error = {"jsonrpc": "2.0", "id": None, "error": {"code": _REFUSED, "message": problem.detail}}
-    return encode_reply(error, problem.status, problem.headers)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import binascii
 from collections import OrderedDict
-from collections.abc import Iterable
 from functools import partial
 from http import HTTPStatus
 from threading import Lock
@@ -17,17 +16,12 @@ from cluster.api.schemas import FILES_MAX
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.jobe import translate as jobe
-from cluster.gateway.compat.jobe.translate import JobeError
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
-from cluster.gateway.problems import HttpProblem, Reply, encode_reply
-from cluster.gateway.routes.context import weigh_response
+from cluster.gateway.problems import BadRequest, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.interfaces import Interface
-from cluster.gateway.routes.responses import cache_headers, entry_headers
 from cluster.gateway.routes.route import route
-from cluster.gateway.server.large_json import encode_large_reply
 from cluster.gateway.server.requests import body_of, sender_of
 from cluster.text_files import json_of
 
@@ -68,23 +62,20 @@ class Files:
 
     def put(self, tenant: str | None, file_id: str, data: bytes) -> bool:
         """Keep a file; return False when it is larger than the capacity that its tenant can have."""
-        with self._lock:
-            return self._put(tenant, file_id, data)
-
-    def _put(self, tenant: str | None, file_id: str, data: bytes) -> bool:
         key = (tenant, file_id)
         size = _size(key, data)
-        if key in self._files:
-            self._drop(key)
-        held = ((other, other[0] or "", _size(other, kept)) for other, kept in self._files.items())
-        going = self._quota.evict_for(tenant or "", size, held)
-        if going is None:
-            return False
-        for other in going:
-            self._drop(other)
-        self._files[key] = data
-        self._quota.take(tenant or "", size)
-        return True
+        with self._lock:
+            if key in self._files:
+                self._drop(key)
+            held = ((other, other[0] or "", _size(other, kept)) for other, kept in self._files.items())
+            going = self._quota.evict_for(tenant or "", size, held)
+            if going is None:
+                return False
+            for other in going:
+                self._drop(other)
+            self._files[key] = data
+            self._quota.take(tenant or "", size)
+            return True
 
     def _drop(self, key: tuple[str | None, str]) -> None:
         self._quota.release(key[0] or "", _size(key, self._files.pop(key)))
@@ -94,19 +85,21 @@ def _size(key: tuple[str | None, str], data: bytes) -> int:
     return len(data) + len(key[1]) + FILE_OVERHEAD
 
 
-class Jobe(Interface):
-    """The endpoints. A refusal is a JSON string, as CodeRunner expects."""
+class Jobe(Interface[CompatContext]):
+    """The endpoints."""
 
     def __init__(self, context: CompatContext) -> None:
-        self._context = context
+        super().__init__(context)
+        self.body_paths = {f"{BASE}/runs": Access.spend, f"{BASE}/files/": Access.spend_upload}
         self._files = Files(context.settings.compat.files_bytes)
 
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        authorization = self._context.authorization
-        return (
-            GuardedRoute(f"{BASE}/runs", authorization, _refused),
-            GuardedRoute(f"{BASE}/files/", authorization, _refused, Access.spend_upload),
-        )
+    def refuse(self, problem: HttpProblem) -> Reply:
+        """CodeRunner expects a JSON string, with 403 for a bad key, and 401 for too many submissions."""
+        if problem.status == HTTPStatus.UNAUTHORIZED:
+            return encode_reply(problem.detail, HTTPStatus.FORBIDDEN)
+        is_limited = problem.status == HTTPStatus.TOO_MANY_REQUESTS
+        status = HTTPStatus.UNAUTHORIZED if is_limited else problem.status
+        return encode_reply(problem.detail, status, problem.headers)
 
     @route("GET", f"{BASE}/languages", to=PUBLIC)
     async def languages(self, _request: Request) -> Reply:
@@ -116,56 +109,37 @@ class Jobe(Interface):
     @route("POST", f"{BASE}/runs", to=PROGRAMS)
     async def runs(self, request: Request) -> Reply:
         """Compile and run a program, and wait for its result."""
-        settings = self._context.settings
+        context = self._context
         ignored: list[str] = []
+        caller = context.sender(request)
+        body = body_of(request)
+        translate = partial(
+            jobe.program_of,
+            body,
+            context.releases(),
+            context.limits,
+            context.limits_max,
+            context.settings.source_bytes,
+            lambda file: self._files.get(caller.name, file),
+            ignored.append,
+        )
+        size = len(body) + FILES_MAX * self._files.held  # it may list the largest file again and again
         try:
-            caller = self._context.sender(request)
-            body = body_of(request)
-            translate = partial(
-                jobe.program_of,
-                body,
-                self._context.releases(),
-                self._context.limits,
-                self._context.limits_max,
-                settings.source_bytes,
-                lambda file: self._files.get(caller.name, file),
-                ignored.append,
-            )
-            size = len(body) + FILES_MAX * self._files.held  # it may list the largest file again and again
-            program = await self._context.offload(request, size, translate)
-            headers = self._context.ignored.report(ignored)
-            response = await self._context.run_for(request, program, caller)
-            headers |= cache_headers(response) | entry_headers(response)
-            return await self._context.offload(
-                request,
-                weigh_response(response),
-                lambda: encode_large_reply(jobe.result_of(response), headers=headers),
-            )
+            program = await context.offload(request, size, translate)
         except jobe.Overload:
             return encode_reply(jobe.RunResponse(None, jobe.SERVER_OVERLOAD))
-        except JobeError as error:
-            return encode_reply(error.text, error.status)
-        except HttpProblem as problem:
-            return _refused(problem)
+        headers = context.ignored.report(ignored)
+        response = await context.run(program, context.options_for(request, caller))
+        return await context.reply_with(request, response, jobe.result_of, headers)
 
     @route("PUT", f"{BASE}/files/<file>", to=PROGRAMS)
     async def put_file(self, request: Request, file: str) -> Reply:
         """Keep a file under its id, for its tenant; it counts towards the tenant's rate of uploads."""
-        access = self._context.access
-        authorization = self._context.authorization
-        try:
-            caller = sender_of(request, access, authorization, Access.spend_upload)
-        except HttpProblem as problem:
-            return _refused(problem)
+        caller = sender_of(request, self._context.access, self.read_token, Access.spend_upload)
         if not jobe.valid_file_id(file):
-            return encode_reply(
-                "put: the file id must be 8 to 128 letters and digits", HTTPStatus.BAD_REQUEST
-            )
+            raise BadRequest("put: the file id must be 8 to 128 letters and digits")
         body = body_of(request)
-        try:
-            data = await self._context.offload(request, len(body), lambda: _decode_upload(file, body))
-        except JobeError as error:
-            return encode_reply(error.text, error.status)
+        data = await self._context.offload(request, len(body), lambda: _decode_upload(file, body))
         if not self._files.put(caller.name, file, data):
             text = f"put: file {file} is larger than {self._context.settings.compat.files_bytes} bytes"
             return encode_reply(text, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
@@ -174,11 +148,7 @@ class Jobe(Interface):
     @route("GET", f"{BASE}/files/<file>", to=PROGRAMS)
     async def has_file(self, request: Request, file: str) -> Reply:
         """Return whether a file is here (HEAD, and GET)."""
-        try:
-            caller = self._context.caller(request)
-        except HttpProblem as problem:
-            return _refused(problem)
-        if self._files.get(caller.name, file) is None:
+        if self._files.get(self._context.caller(request).name, file) is None:
             return encode_reply("head: file not found", HTTPStatus.NOT_FOUND)
         return Reply(HTTPStatus.NO_CONTENT)
 
@@ -191,17 +161,10 @@ def _decode_upload(file: str, body: bytes) -> bytes:
     try:
         sent = parse_json(json_of(body), _Upload)
     except JsonLimitError as error:
-        raise JobeError(f"put: {error}") from error
+        raise BadRequest(f"put: {error}") from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise JobeError("put: missing file_contents parameter") from error
+        raise BadRequest("put: missing file_contents parameter") from error
     try:
         return binascii.a2b_base64(sent.file_contents, strict_mode=True)
     except (binascii.Error, ValueError) as error:
-        raise JobeError(f"put: contents of file {file} are not valid base-64") from error
-
-
-def _refused(problem: HttpProblem) -> Reply:
-    """Make a refusal as CodeRunner expects it: 403 for a bad key, and 401 for too many submissions."""
-    unknown = problem.status == HTTPStatus.UNAUTHORIZED
-    status = HTTPStatus.FORBIDDEN if unknown else HTTPStatus.UNAUTHORIZED
-    return encode_reply(problem.detail, status, {} if unknown else problem.headers)
+        raise BadRequest(f"put: contents of file {file} are not valid base-64") from error

@@ -17,14 +17,14 @@ import msgspec
 
 from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.java_options import read_options
-from cluster.gateway.compat.output import printed_output
-from cluster.gateway.compat.submitted_files import is_source_name, size_error, support_of
+from cluster.gateway.compat.submitted_files import is_source_name, size_error, with_support
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
+from cluster.gateway.problems import BadRequest, HttpProblem
 from cluster.gateway.server.body_stream import CHUNK_BYTES
-from cluster.gateway.suite_results import as_run
+from cluster.gateway.suite_results import as_run, printed_output
 from cluster.limits import Limits
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
@@ -38,7 +38,6 @@ from cluster.wire.jobs import (
     Refusal,
     RefusalReason,
     Source,
-    Support,
     Verdict,
 )
 
@@ -97,15 +96,6 @@ _ESCAPED_EXPANSION = re.compile(r"\\(.)", re.DOTALL)
 _SHELL_SYNTAX = re.compile(r"[$`<>|&;()*?\n]|(?:^|\s)[#~]")
 
 
-class JobeError(Exception):
-    """A request that Jobe refuses; its client shows the text."""
-
-    def __init__(self, text: str, status: HTTPStatus = HTTPStatus.BAD_REQUEST) -> None:
-        super().__init__(text)
-        self.text = text
-        self.status = status
-
-
 class Overload(Exception):
     """A request that is answered as if there was too much work, because it asks for that."""
 
@@ -134,7 +124,7 @@ def program_of(
     `releases` has the JDK versions by feature release; `file` returns an uploaded file by its id.
 
     Raises:
-        JobeError: 400 with Jobe's words; 404 where a file is missing, which makes CodeRunner upload it.
+        HttpProblem: 400 with Jobe's words; 404 where a file is missing, which makes CodeRunner upload it.
         Overload: the source asks for that.
     """
     spec = _run_spec(body)
@@ -146,7 +136,7 @@ def program_of(
     options = Options(java=_release(language, releases))
     parameters = spec.get("parameters") or {}
     if not isinstance(parameters, dict):
-        raise JobeError("The parameters of the run_spec must be an object")
+        raise BadRequest("The parameters of the run_spec must be an object")
     limits = limits_of(parameters, default, maximum)
     given = " ".join(_option_text(parameters.get(name)) for name in ("compileargs", "interpreterargs"))
     options, limits = read_options(given, options, limits, maximum, ignored)
@@ -155,26 +145,19 @@ def program_of(
     size = len(text.encode()) + sum(len(data) for other, data in others if is_source_name(other))
     if size > source_bytes:  # before the files are decoded
         words = f"{size} bytes of source: at most {source_bytes} are allowed"
-        raise JobeError(words, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
-    files, support = _files(name, text, others, limits)
+        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, words)
+    files = _files(name, text, others, limits)
     stdin = str(spec.get("input") or "").encode()
     if len(stdin) > STDIN_MAX:
-        raise JobeError(f"The input has {len(stdin)} bytes: at most {STDIN_MAX} are allowed")
+        raise BadRequest(f"The input has {len(stdin)} bytes: at most {STDIN_MAX} are allowed")
     try:
         args = split_runargs(parameters.get("runargs"), ignored)
     except ValueError as error:
-        raise JobeError(f"The runargs {error}") from error
-    program = Program(
-        (Source(name, text),),
-        _main_class(parameters),
-        (Input(args, stdin),),
-        limits,
-        files,
-        options,
-        support=support,
-    )
+        raise BadRequest(f"The runargs {error}") from error
+    program = Program((Source(name, text),), _main_class(parameters), (Input(args, stdin),), limits)
+    program = with_support(program, files, (DataFile(other, data) for other, data in others))
     if words := size_error(program, source_bytes):
-        raise JobeError(words, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, words)
     _report_unused(spec, parameters, ignored)
     if any(other == name and data != text.encode() for other, data in named):
         ignored(f"file_list: {name}")
@@ -196,11 +179,11 @@ def limits_of(parameters: Mapping[str, Any], default: Limits, limits_max: Limits
     The wall-clock limit is twice the CPU time.
 
     Raises:
-        JobeError: more processor time than this gateway allows.
+        HttpProblem: more processor time than this gateway allows.
     """
     cpu_s = _number(parameters.get("cputime"))
     if cpu_s is not None and cpu_s > limits_max.cpu_s:
-        raise JobeError(f"cputime exceeds maximum allowed on this Jobe server ({limits_max.cpu_s:g} secs)")
+        raise BadRequest(f"cputime exceeds maximum allowed on this Jobe server ({limits_max.cpu_s:g} secs)")
     chosen = {"cpu_s": cpu_s, "wall_s": None if cpu_s is None else 2 * cpu_s}
     for name, ours, least in (
         ("memorylimit", "memory_bytes", MEMORY_MIN),
@@ -254,14 +237,14 @@ def _run_spec(body: bytes) -> dict[str, Any]:
     try:
         data = parse_json(json_of(body))
     except JsonLimitError as error:
-        raise JobeError(f"Non-JSON post data received: {error}") from error
+        raise BadRequest(f"Non-JSON post data received: {error}") from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise JobeError("Non-JSON post data received") from error
+        raise BadRequest("Non-JSON post data received") from error
     if not isinstance(data, dict):
-        raise JobeError("Non-JSON post data received")
+        raise BadRequest("Non-JSON post data received")
     spec = data.get("run_spec")
     if not isinstance(spec, dict):
-        raise JobeError("No run_spec attribute found in post data")
+        raise BadRequest("No run_spec attribute found in post data")
     return spec
 
 
@@ -273,7 +256,7 @@ def _release(language: str, releases: Mapping[int, str]) -> int:
     for release in releases:
         if name == f"{_LANGUAGE}{release}":
             return release
-    raise JobeError(f"Language '{language[:40]}' is not known")
+    raise BadRequest(f"Language '{language[:40]}' is not known")
 
 
 def _option_text(given: Any) -> str:
@@ -286,9 +269,9 @@ def _option_text(given: Any) -> str:
 def _text(spec: Mapping[str, Any], name: str) -> str:
     value = spec.get(name)
     if value is None:
-        raise JobeError(f"run_spec is missing the required attribute '{name}'")
+        raise BadRequest(f"run_spec is missing the required attribute '{name}'")
     if not isinstance(value, str):
-        raise JobeError(f"The attribute '{name}' of the run_spec must be a string")
+        raise BadRequest(f"The attribute '{name}' of the run_spec must be a string")
     return value
 
 
@@ -298,50 +281,41 @@ def _source_name(spec: Mapping[str, Any]) -> str:
     if name is None or name in _NO_NAMES:  # a tuple, not a set: the value may be unhashable
         return ""
     if not isinstance(name, str) or _BAD_NAME.search(name):
-        raise JobeError("The sourcefilename for the run_spec is illegal")
+        raise BadRequest("The sourcefilename for the run_spec is illegal")
     return name if is_source_name(name) else ""
 
 
 def _file_list(spec: Mapping[str, Any]) -> list[tuple[str, str]]:
     listed = spec.get("file_list") or []
     if not isinstance(listed, list):
-        raise JobeError("Invalid file specifier: file_list must be an array")
+        raise BadRequest("Invalid file specifier: file_list must be an array")
     if len(listed) > FILES_MAX + 1:  # one may be the source itself
-        raise JobeError(f"Invalid file specifier: {len(listed)} files: {FILES_MAX} are the most")
+        raise BadRequest(f"Invalid file specifier: {len(listed)} files: {FILES_MAX} are the most")
     for pair in listed:
         good = (
             isinstance(pair, list) and len(pair) in {2, 3} and all(isinstance(part, str) for part in pair[:2])
         )
         if not good or not valid_file_id(pair[0]) or not _FILE_NAME.fullmatch(pair[1]):
-            raise JobeError(f"Invalid file specifier: {str(pair)[:80]}")
+            raise BadRequest(f"Invalid file specifier: {str(pair)[:80]}")
     return [(pair[0], pair[1]) for pair in listed]
 
 
 def _found(file: Callable[[str], bytes | None], file_id: str) -> bytes:
     contents = file(file_id)
     if contents is None:
-        raise JobeError(MISSING, HTTPStatus.NOT_FOUND)
+        raise HttpProblem(HTTPStatus.NOT_FOUND, MISSING)
     return contents
 
 
-def _files(
-    name: str, text: str, others: list[tuple[str, bytes]], limits: Limits
-) -> tuple[tuple[DataFile, ...], Support | None]:
-    """Return what lies in a program's working directory: its own source, and its support files.
-
-    Those with classes are found by the compiler, too.
-    """
+def _files(name: str, text: str, others: list[tuple[str, bytes]], limits: Limits) -> tuple[DataFile, ...]:
+    """Return what lies in a program's working directory: its own source, and its support files."""
     if len(others) > FILES_MAX:
-        raise JobeError(f"Invalid file specifier: {len(others)} files: at most {FILES_MAX} are allowed")
+        raise BadRequest(f"Invalid file specifier: {len(others)} files: at most {FILES_MAX} are allowed")
     own = [(name, text.encode())] if name else []
     try:
-        files = data_files([*own, *others], limits.tmp_bytes)
+        return data_files([*own, *others], limits.tmp_bytes)
     except InvalidFiles as error:
-        raise JobeError(f"Invalid file specifier: {error}") from error
-    support = support_of(DataFile(other, data) for other, data in others)
-    if support is not None:  # its binaries lie there anyway
-        files = tuple(file for file in files if file not in support.binaries)
-    return files, support
+        raise BadRequest(f"Invalid file specifier: {error}") from error
 
 
 def _main_class(parameters: Mapping[str, Any]) -> str:

@@ -11,13 +11,20 @@ from typing import Any
 import msgspec
 
 from cluster.api.schemas import MEMORY_MIN, STDIN_MAX
-from cluster.gateway.compat.base64_text import from_base64
 from cluster.gateway.compat.java_options import read_options
 from cluster.gateway.compat.judge0 import scripts
 from cluster.gateway.compat.judge0.scripts import Start, Unreadable, read_scripts
-from cluster.gateway.compat.main_source import MAIN, name_source
-from cluster.gateway.compat.submitted_files import as_text, size_error, sort_contents, support_of, unpack
-from cluster.gateway.compat.support_files import with_files
+from cluster.gateway.compat.submitted_files import (
+    MAIN,
+    as_text,
+    from_base64,
+    name_source,
+    size_error,
+    sort_contents,
+    unpack,
+    with_files,
+    with_support,
+)
 from cluster.gateway.parsing.data_files import InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
@@ -102,6 +109,19 @@ def release_of(number: float, releases: Collection[int]) -> int | None:
     if number in JAVA_IDS or number == scripts.LANGUAGE:
         return 0
     return int(number) - RELEASE_ID if number - RELEASE_ID in releases else None
+
+
+def language_name(number: int, version: str) -> str:
+    """Return a language's name, such as `Java (OpenJDK 17.0.15)`."""
+    if number == scripts.LANGUAGE:
+        return scripts.NAME
+    name = f"{JAVA_IDS.get(number, 'JDK')} {version}".strip()
+    return f"Java ({name})"
+
+
+def version_of(number: int, default_version: str, releases: Mapping[int, str]) -> str:
+    """Return the version of the JDK that a language's number stands for; empty if there is none now."""
+    return releases.get(number - RELEASE_ID, "" if number > RELEASE_ID else default_version)
 
 
 def submission_of(
@@ -258,14 +278,9 @@ def _unpacked(reader: _Parser, archive: bytes | None) -> list[tuple[str, bytes]]
 def _of_several(program: Program, start: Start, files: list[tuple[str, bytes]]) -> Program:
     """Return a program whose sources are all those among its files."""
     contents = sort_contents(files, program.limits)
-    support = support_of(contents.files)
-    return msgspec.structs.replace(
-        program,
-        sources=contents.sources or _NO_SOURCES,
-        main_class=start.main_class,
-        files=tuple(file for file in contents.files if support is None or file not in support.binaries),
-        support=support,
-    )
+    sources = contents.sources or _NO_SOURCES
+    program = msgspec.structs.replace(program, sources=sources, main_class=start.main_class)
+    return with_support(program, contents.files, contents.files)
 
 
 def _project(

@@ -10,6 +10,7 @@ import attrs
 from cluster.gateway.compat.judge0.attributes import Given
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.problems import BadRequest
 from cluster.gateway.store.listing import START, JobFilter
 
 PER_PAGE = 20
@@ -41,7 +42,7 @@ class OwnSubmissions:
         """Return the page that the parameters `page` and `per_page` name.
 
         Raises:
-            ValueError: one of them is out of its range; the text is Judge0's.
+            BadRequest: one of them is out of its range; the text is Judge0's.
         """
         page = _number(given, "page", 1, COUNTED_MAX)
         size = _number(given, "per_page", PER_PAGE, PER_PAGE_MAX)
@@ -64,4 +65,4 @@ def _number(given: Given, name: str, default: int, most: int) -> int:
     text = str(given.get(name) or default)
     if text.isascii() and text.isdigit() and len(text) <= len(str(most)) and 0 < int(text) <= most:
         return int(text)
-    raise ValueError(f"invalid {name}: {text[:40]}")
+    raise BadRequest(f"invalid {name}: {text[:40]}")

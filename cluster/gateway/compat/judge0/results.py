@@ -10,28 +10,32 @@ import attrs
 import msgspec
 
 from cluster.gateway.compat.judge0 import filesystem
-from cluster.gateway.compat.judge0.about import (
-    ACCEPTED,
-    COMPILATION_ERROR,
-    INTERNAL_ERROR,
-    NZEC,
-    OTHER,
-    PROCESSING,
-    SIGABRT,
-    SIGFPE,
-    SIGSEGV,
-    SIGXFSZ,
-    STATUSES,
-    TIME_LIMIT,
-    WRONG_ANSWER,
-    language_name,
-)
-from cluster.gateway.compat.judge0.attributes import KB, Submission, encoded
-from cluster.gateway.compat.output import merged_output, printed_output
+from cluster.gateway.compat.judge0.attributes import KB, Submission, encoded, language_name
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.server.body_stream import CHUNK_BYTES
-from cluster.gateway.suite_results import as_run
+from cluster.gateway.suite_results import as_run, merged_output, printed_output
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
+
+IN_QUEUE, PROCESSING, ACCEPTED, WRONG_ANSWER, TIME_LIMIT, COMPILATION_ERROR = range(1, 7)
+SIGSEGV, SIGXFSZ, SIGFPE, SIGABRT, NZEC, OTHER, INTERNAL_ERROR, EXEC_FORMAT_ERROR = range(7, 15)
+
+STATUSES: Mapping[int, str] = {
+    IN_QUEUE: "In Queue",
+    PROCESSING: "Processing",
+    ACCEPTED: "Accepted",
+    WRONG_ANSWER: "Wrong Answer",
+    TIME_LIMIT: "Time Limit Exceeded",
+    COMPILATION_ERROR: "Compilation Error",
+    SIGSEGV: "Runtime Error (SIGSEGV)",
+    SIGXFSZ: "Runtime Error (SIGXFSZ)",
+    SIGFPE: "Runtime Error (SIGFPE)",
+    SIGABRT: "Runtime Error (SIGABRT)",
+    NZEC: "Runtime Error (NZEC)",
+    OTHER: "Runtime Error (Other)",
+    INTERNAL_ERROR: "Internal Error",
+    EXEC_FORMAT_ERROR: "Exec Format Error",
+}
+
 
 _BY_SIGNAL: Mapping[int, int] = {11: SIGSEGV, 25: SIGXFSZ, 8: SIGFPE, 6: SIGABRT}
 _FILE_SIZE_SIGNAL = 25
@@ -136,15 +140,13 @@ def document(
     status = PROCESSING if ended is None else ended.status
     reported = ended or Ended(status=status)
     every: dict[str, Any] = {
-        **{name: getattr(submission, name) for name in _ASKED},
+        **msgspec.structs.asdict(submission),
         "token": token,
-        "language_id": submission.language_id,
         "language": {"id": submission.language_id, "name": language_name(submission.language_id, version)},
         "cpu_time_limit": str(submission.cpu_time_limit),
         "cpu_extra_time": str(submission.cpu_extra_time),
         "wall_time_limit": str(submission.wall_time_limit),
         "enable_network": False,
-        "compiler_options": submission.compiler_options,
         "callback_url": submission.callback_url or None,
         "additional_files": encoded(submission.additional_files) if "additional_files" in fields else None,
         "status_id": status,
@@ -214,17 +216,6 @@ ALL_FIELDS = (
 """All attributes that can be asked for; only Judge0's, as its own client breaks on any other."""
 
 _SENT = ("source_code", "stdin", "expected_output")
-_ASKED = (
-    "command_line_arguments",
-    "memory_limit",
-    "stack_limit",
-    "max_processes_and_or_threads",
-    "max_file_size",
-    "number_of_runs",
-    "redirect_stderr_to_stdout",
-    "enable_per_process_and_thread_time_limit",
-    "enable_per_process_and_thread_memory_limit",
-)
 
 
 def fields_of(asked: str) -> tuple[tuple[str, ...], tuple[str, ...]]:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import uuid
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from functools import partial
 from http import HTTPStatus
 from typing import Any
@@ -17,15 +16,14 @@ from twisted.web.server import Request
 
 from cluster.api.schemas import URL_MAX
 from cluster.errors import Unavailable
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, Header, TokenRequired
 from cluster.gateway.compat.context import CompatContext
-from cluster.gateway.compat.judge0 import about as judge0_info
 from cluster.gateway.compat.judge0 import attributes as judge0
 from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0 import results as judge0_results
-from cluster.gateway.compat.judge0.about_routes import UNKNOWN, Judge0About
+from cluster.gateway.compat.judge0.about import UNKNOWN, Judge0About
 from cluster.gateway.compat.judge0.attributes import Given, Rejected, Submission
 from cluster.gateway.compat.judge0.listing import OwnSubmissions, label_of
 from cluster.gateway.compat.judge0.query_and_body import Parameters, parameters_of
@@ -34,7 +32,7 @@ from cluster.gateway.compat.judge0.statistics import Statistics
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
-from cluster.gateway.problems import TEXT, HttpProblem, Reply, encode_reply
+from cluster.gateway.problems import TEXT, BadRequest, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.interfaces import Interface
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.responses import cache_headers, entry_headers
@@ -53,25 +51,13 @@ The same submission may be in it twenty times.
 FIELDS_CHARACTERS_MAX = 4096
 """Characters of the parameter `fields`; the names of all have 500."""
 
-_FULL = {"error": "queue is full"}
+_FIXED_ERRORS: Mapping[HTTPStatus, object] = {
+    HTTPStatus.NOT_FOUND: UNKNOWN,
+    HTTPStatus.SERVICE_UNAVAILABLE: {"error": "queue is full"},
+}
 _ENOUGH = "there should be at least one submission in a batch"
 _TOO_LARGE = "these submissions are too large to be shown together: ask for fewer at once"
 _TOO_MANY = f"number of submissions in a batch should be less than or equal to {judge0.BATCH_MAX}"
-
-
-class Refused(Exception):
-    """A request that is answered with an error; carries the reply."""
-
-    def __init__(
-        self,
-        value: object,
-        status: HTTPStatus = HTTPStatus.BAD_REQUEST,
-        headers: Mapping[str, str] | None = None,
-        *,
-        cause: str = "",
-    ) -> None:
-        super().__init__(str(value))
-        self.reply = attrs.evolve(encode_reply(value, status, headers), cause=cause)
 
 
 class _Note(msgspec.Struct, frozen=True, tag="judge0"):
@@ -87,41 +73,40 @@ class _NoteOfIgnored(msgspec.Struct, frozen=True):
     ignored: tuple[str, ...] = ()
 
 
-class Judge0(Interface):
+class Judge0(Interface[CompatContext]):
     """The endpoints. A refusal is an object with an `error`, or one with the mistakes by attribute."""
 
     def __init__(self, context: CompatContext) -> None:
         """Submissions are kept with the gateway's jobs, and forgotten with them."""
-        self._context = context
+        super().__init__(context)
+        self.body_paths = dict.fromkeys(("/submissions", "/submissions/batch"), Access.spend)
         context.callbacks.describe.append(self._describe)
         context.jobs.on_end.append(self._count)
         self._own = OwnSubmissions(context.jobs)
         self._statistics = Statistics()
         self._about = Judge0About(context, self._statistics)
 
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        authorization = self._context.authorization
-        return (
-            GuardedRoute(path, authorization, _refused) for path in ("/submissions", "/submissions/batch")
-        )
+    def refuse(self, problem: HttpProblem) -> Reply:
+        """A client that may submit, but not list, gets 403. Judge0's 404 and 503 have fixed texts."""
+        status = HTTPStatus.FORBIDDEN if isinstance(problem, TokenRequired) else problem.status
+        document = _FIXED_ERRORS.get(status, {"error": problem.detail})
+        return attrs.evolve(encode_reply(document, status, problem.headers), cause=problem.detail)
 
     def routes(self) -> Iterable[Route]:
-        return routes_of(self, self._about)
+        return (*super().routes(), *routes_of(self._about))
 
     # --- submissions --------------------------------------------------------------------------------
 
     @route("POST", "/submissions", to=PROGRAMS)
     async def create(self, request: Request) -> Reply:
         """Accept a submission; with `wait=true` return its result."""
+        caller = self._context.sender(request)
+        given, size = await self._read_parameters(request)
+        fields = _fields(given)
+        wait = _flag(given, "wait")
+        encoded = _flag(given, "base64_encoded")
         try:
-            caller = self._sender(request)
-            given, size = await self._read_parameters(request)
-            fields = _fields(given)
-            wait = _flag(given, "wait")
-            encoded = _flag(given, "base64_encoded")
             job = await self._open(request, given, size, encoded, caller, wait=wait)
-        except Refused as refused:
-            return refused.reply
         except Rejected as rejected:
             return encode_reply(rejected.errors, HTTPStatus.UNPROCESSABLE_ENTITY)
         token = _token(job)
@@ -129,7 +114,7 @@ class Judge0(Interface):
             return encode_reply({"token": token}, HTTPStatus.CREATED, _headers([job]))
         await job.wait()
         if (refusal := _find_overload(job)) is not None:
-            return attrs.evolve(encode_reply(_FULL, HTTPStatus.SERVICE_UNAVAILABLE), cause=refusal.message)
+            raise HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, refusal.message)
         try:
             return await self._reply_with(job, fields, base64=encoded, status=HTTPStatus.CREATED)
         except NotText:
@@ -141,14 +126,13 @@ class Judge0(Interface):
         """Accept up to twenty submissions, or none; the responses are in their order, errors included."""
         jobs: list[StoredJob] = []
         try:
-            caller = self._sender(request)
+            caller = self._context.sender(request)
             given, size = await self._read_parameters(request)
             encoded = _flag(given, "base64_encoded")
             responses: list[object] = []
             for number, one in enumerate(_batch(given.get("submissions"))):
                 if number:  # the first was counted with the request
-                    with _in_its_words():
-                        self._context.access.spend(caller)
+                    self._context.access.spend(caller)
                 try:
                     job = await self._open(
                         request, one if isinstance(one, dict) else {}, size, encoded, caller, wait=False
@@ -158,10 +142,10 @@ class Judge0(Interface):
                 else:
                     jobs.append(job)
                     responses.append({"token": _token(job)})
-        except Refused as refused:
+        except HttpProblem:
             for job in jobs:  # the client never gets their tokens
                 await self._context.jobs.delete(job)
-            return refused.reply
+            raise
         return encode_reply(
             responses, HTTPStatus.CREATED if jobs else HTTPStatus.UNPROCESSABLE_ENTITY, _headers(jobs)
         )
@@ -171,19 +155,13 @@ class Judge0(Interface):
         """Return the caller's own submissions, in pages."""
         given = parameters_of(request.args)
         base64 = _flag(given, "base64_encoded")
-        try:
-            fields = _fields(given)
-            caller = self._caller(request)
-            with _in_its_words():
-                self._context.access.read(caller)
-            page = await self._own.page(caller.name or "", given)
-            found = await _together(self._context.jobs.get(job) for job in page.jobs)
-            jobs = [job for job in found if job is not None]
-            return await self._reply_with_all(jobs, fields, {"meta": page.meta}, base64=base64)
-        except Refused as refused:
-            return refused.reply
-        except ValueError as error:
-            return encode_reply({"error": str(error)}, HTTPStatus.BAD_REQUEST)
+        fields = _fields(given)
+        caller = self._context.caller(request)
+        self._context.access.read(caller)
+        page = await self._own.page(caller.name or "", given)
+        found = await _together(self._context.jobs.get(job) for job in page.jobs)
+        jobs = [job for job in found if job is not None]
+        return await self._reply_with_all(jobs, fields, {"meta": page.meta}, base64=base64)
 
     @route("GET", "/submissions/<token>", to=PROGRAMS)
     async def show(self, request: Request, token: str) -> Reply:
@@ -193,12 +171,8 @@ class Judge0(Interface):
             fields = _fields(given)
             job = await self._find(request, token)
             return await self._reply_with(job, fields, base64=_flag(given, "base64_encoded"))
-        except Refused as refused:
-            return refused.reply
-        except NotText:
-            return encode_reply(
-                {"error": judge0_results.NOT_TEXT.format(what="this submission")}, HTTPStatus.BAD_REQUEST
-            )
+        except NotText as error:
+            raise BadRequest(judge0_results.NOT_TEXT.format(what="this submission")) from error
 
     @route("GET", "/submissions/batch", to=PROGRAMS)
     async def show_batch(self, request: Request) -> Reply:
@@ -207,28 +181,20 @@ class Judge0(Interface):
         asked = str(request.getHeader("Tokens") or given.get("tokens") or "")
         tokens = [token for token in asked.strip().split(",") if token]
         base64 = _flag(given, "base64_encoded")
-        try:
-            fields = _fields(given)
-            caller = self._caller(request)
-            jobs = await _together(self._known(token, caller) for token in _batch(tokens))
-            return await self._reply_with_all(jobs, fields, {}, base64=base64)
-        except Refused as refused:
-            return refused.reply
+        fields = _fields(given)
+        caller = self._context.caller(request)
+        jobs = await _together(self._known(token, caller) for token in _batch(tokens))
+        return await self._reply_with_all(jobs, fields, {}, base64=base64)
 
     @route("DELETE", "/submissions/<token>", to=PROGRAMS)
     async def destroy(self, request: Request, token: str) -> Reply:
         """Delete a submission that has ended, and return its attributes once more, in base64."""
-        try:
-            fields = _fields(parameters_of(request.args))
-            job = await self._find(request, token)
-        except Refused as refused:
-            return refused.reply
+        fields = _fields(parameters_of(request.args))
+        job = await self._find(request, token)
         if job.response is None:
-            state = judge0_info.PROCESSING
-            error = (
-                f"submission cannot be deleted because its status is {state} ({judge0_info.STATUSES[state]})"
-            )
-            return encode_reply({"error": error}, HTTPStatus.BAD_REQUEST)
+            state = judge0_results.PROCESSING
+            name = judge0_results.STATUSES[state]
+            raise BadRequest(f"submission cannot be deleted because its status is {state} ({name})")
         reply = await self._reply_with(job, fields, base64=True)
         await self._context.jobs.delete(job)
         return reply
@@ -254,14 +220,6 @@ class Judge0(Interface):
 
     # --- shared by the endpoints --------------------------------------------------------------------
 
-    def _caller(self, request: Request) -> Caller:
-        with _in_its_words():
-            return self._context.caller(request)
-
-    def _sender(self, request: Request) -> Caller:
-        with _in_its_words():
-            return self._context.sender(request)
-
     async def _read_parameters(self, request: Request) -> tuple[Parameters, int]:
         """Return the parameters of a request, and the size of its body."""
         body = body_of(request)
@@ -269,7 +227,7 @@ class Judge0(Interface):
         try:
             return await self._context.offload(request, len(body), parse), len(body)
         except ValueError as error:
-            raise Refused({"error": str(error)}) from error
+            raise BadRequest(str(error)) from error
 
     def _check_callback(self, url: object) -> str:
         """Return why a callback URL is refused. This may log, so the offloader can't do it."""
@@ -297,10 +255,9 @@ class Judge0(Interface):
         submission = await context.jobs.offloader.run(size, caller.name or "", translate)
         context.ignored.log(ignored)
         note = _Note(msgspec.structs.replace(submission, program=Program(())), bounded_items(ignored))
-        program = await context.make_runnable(submission.program, caller)
         is_asked = filesystem.FIELD in str(given.get("fields"))[:FIELDS_CHARACTERS_MAX].split(",")
         asked = JobRequest(
-            filesystem.with_returned_files(program, is_asked=is_asked),
+            filesystem.with_returned_files(submission.program, is_asked=is_asked),
             context.options_for(request, caller),
             note=msgspec.msgpack.encode(note),
             label=label_of(caller.name),
@@ -309,9 +266,9 @@ class Judge0(Interface):
         try:
             return await (context.jobs.run if wait else context.jobs.send)(asked)
         except Unavailable as error:
-            raise Refused(_FULL, HTTPStatus.SERVICE_UNAVAILABLE, cause=str(error)) from None
+            raise HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, str(error)) from None
         except Unsupported as error:
-            raise Refused({"error": str(error)}, HTTPStatus.UNPROCESSABLE_ENTITY) from None
+            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, str(error)) from None
 
     def _describe(self, job: StoredJob) -> Deferred[bytes] | None:
         """Return what a callback reports about a submission; None for a job of another interface."""
@@ -321,8 +278,7 @@ class Judge0(Interface):
         return self._context.jobs.offloader.run(job.size, job.tenant, lambda: encode_large_json(build()))
 
     async def _known(self, token: str, caller: Caller) -> StoredJob | None:
-        with _in_its_words():
-            self._context.access.read(caller)
+        self._context.access.read(caller)
         try:
             job = await self._context.jobs.get(uuid.UUID(token).hex)
         except ValueError:
@@ -332,9 +288,9 @@ class Judge0(Interface):
         return None if _note_of(job) is None else job
 
     async def _find(self, request: Request, token: str) -> StoredJob:
-        job = await self._known(token, self._caller(request))
+        job = await self._known(token, self._context.caller(request))
         if job is None:
-            raise Refused(UNKNOWN, HTTPStatus.NOT_FOUND)
+            raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such submission")
         return job
 
     def _version(self, job: StoredJob, language: int) -> str:
@@ -343,7 +299,7 @@ class Judge0(Interface):
         if isinstance(result, JobResult) and result.compilation is not None and result.compilation.java:
             return result.compilation.java
         known = self._context
-        return judge0_info.version_of(language, known.default_version, known.releases())
+        return judge0.version_of(language, known.default_version, known.releases())
 
     def _reply_with(
         self, job: StoredJob, fields: tuple[str, ...], *, base64: bool, status: int = HTTPStatus.OK
@@ -373,7 +329,7 @@ class Judge0(Interface):
             return await self._context.jobs.offloader.run(size, tenant, encode)
         except NotText as error:
             text = judge0_results.NOT_TEXT.format(what="one or more submissions")
-            raise Refused({"error": text}) from error
+            raise BadRequest(text) from error
 
     def _count(self, job: StoredJob) -> None:
         note = _note_of(job)
@@ -412,18 +368,9 @@ async def _together(found: Iterable[Awaitable[StoredJob | None]]) -> list[Stored
         job = await one
         size += 0 if job is None else job.size
         if size > BATCH_BYTES:
-            raise Refused({"error": _TOO_LARGE}, HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
+            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _TOO_LARGE)
         jobs.append(job)
     return jobs
-
-
-@contextlib.contextmanager
-def _in_its_words() -> Iterator[None]:
-    """Turn an `HttpProblem` raised inside into a refusal in Judge0's format."""
-    try:
-        yield
-    except HttpProblem as problem:
-        raise Refused({"error": problem.detail}, problem.status, problem.headers) from problem
 
 
 def _note_of(job: StoredJob) -> _Note | None:
@@ -460,19 +407,19 @@ def _find_overload(job: StoredJob) -> Refusal | None:
 def _batch(given: object) -> list[Any]:
     """Return the batch, if it is a list of one to twenty."""
     if not isinstance(given, list) or not given:
-        raise Refused({"error": _ENOUGH})
+        raise BadRequest(_ENOUGH)
     if len(given) > judge0.BATCH_MAX:
-        raise Refused({"error": _TOO_MANY})
+        raise BadRequest(_TOO_MANY)
     return given
 
 
 def _fields(given: Given) -> tuple[str, ...]:
     asked = given.get("fields") or ""
     if not isinstance(asked, str) or len(asked) > FIELDS_CHARACTERS_MAX:
-        raise Refused({"error": "invalid fields: write their names with commas between them"})
+        raise BadRequest("invalid fields: write their names with commas between them")
     fields, unknown = judge0_results.fields_of(asked)
     if unknown:
-        raise Refused({"error": f"invalid fields: [{', '.join(unknown)[:500]}]"})
+        raise BadRequest(f"invalid fields: [{', '.join(unknown)[:500]}]")
     return fields
 
 
@@ -488,9 +435,3 @@ def _is_misspelt(flag: object) -> bool:
 def _as_user(known: CompatContext, sent: Header) -> str | None:
     """Return the token that a client sends as the name of its user, which Judge0 has beside the token."""
     return known.authorization(lambda name: sent("X-Auth-User") if name == "X-Auth-Token" else None)
-
-
-def _refused(problem: HttpProblem) -> Reply:
-    """Judge0 refuses a client that may submit, but not list, with 403."""
-    status = HTTPStatus.FORBIDDEN if isinstance(problem, TokenRequired) else problem.status
-    return encode_reply({"error": problem.detail}, status, problem.headers)

@@ -13,6 +13,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 
 import attrs
 
+from cluster.gateway.compat import java_options
 from cluster.limits import MIB
 from cluster.source.declarations import has_top_level_main, read_declarations
 
@@ -35,23 +36,6 @@ _WITH_VALUE = frozenset(
     }
 )
 """Options with a value that report where files are: all of them are found here by themselves."""
-_PASSED_WITH_VALUE = frozenset(
-    {
-        "--release",
-        "-source",
-        "--source",
-        "-target",
-        "--target",
-        "-encoding",
-        "-cp",
-        "-classpath",
-        "--class-path",
-        "--add-modules",
-        "--add-exports",
-        "--add-opens",
-    }
-)
-"""Options with a value that `java_options` applies or reports."""
 _MODULE = frozenset({"-m", "--module"})
 _MODULE_OPTIONS = _MODULE | {"-p", "--module-path", "--module-source-path"}
 
@@ -214,7 +198,7 @@ def _split(
             raise Unreadable("named modules are not supported: use the class path, as in `java -cp out Main`")
         elif word in _MODULE_OPTIONS:
             ignored.append(f"{word} {next(rest, '')}")
-        elif word in _PASSED_WITH_VALUE:
+        elif word in java_options.WITH_VALUE | java_options.RELEASE:  # which applies or reports them
             options += [word, next(rest, "")]
         elif word == "-jar":
             raise Unreadable("`java -jar` is not supported: name the class, as in `java -cp x.jar Main`")

@@ -9,7 +9,8 @@ from collections import Counter
 from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
-from cluster.gateway.compat.judge0.about import STATUSES, language_name
+from cluster.gateway.compat.judge0.attributes import language_name
+from cluster.gateway.compat.judge0.results import STATUSES
 
 DAYS = 30
 _UNITS = ("bytes", "kB", "MB", "GB", "TB")

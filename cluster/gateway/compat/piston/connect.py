@@ -18,12 +18,11 @@ from cluster.errors import Unavailable
 from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.compat.context import CompatContext
 from cluster.gateway.compat.piston import translate as piston
-from cluster.gateway.compat.piston.translate import PistonError
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import BadRequest, HttpProblem
 from cluster.gateway.routes.route import route
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
-from cluster.wire.jobs import Stream
+from cluster.wire.jobs import Program, Stream
 
 ALREADY_INITIALIZED = (4000, "Already Initialized")
 INITIALIZATION_TIMEOUT = (4001, "Initialization Timeout")
@@ -65,7 +64,7 @@ class PistonSocket:
                 ending = COMPLETED
             except _Closed as closed:
                 ending = closed.args
-            except (PistonError, HttpProblem, Unavailable) as error:
+            except (HttpProblem, Unavailable) as error:
                 if isinstance(error, HttpProblem) and error.status == HTTPStatus.REQUEST_TIMEOUT:
                     ending = INITIALIZATION_TIMEOUT
                 else:
@@ -79,22 +78,11 @@ class PistonSocket:
         caller = session.authenticate()
         if not await context.offload(request, len(message), partial(_is_init, message)):
             raise _Closed(*NOT_INITIALIZED)
-        ignored: list[str] = []
-        translate = partial(
-            piston.program_of,
-            message,
-            context.versions(),
-            context.default_version,
-            context.limits,
-            context.limits_max,
-            context.settings.source_bytes,
-            ignored.append,
-        )
-        program, version = await context.offload(request, len(message), translate)
-        del message, translate
+        program, version, ignored = await read_program(context, request, message)
+        del message
         context.ignored.report([name for name in ignored if name != "type"])
         inputs = (msgspec.structs.replace(program.inputs[0], stdin=b""),)  # Piston ignores `stdin` here
-        program = await context.make_runnable(msgspec.structs.replace(program, inputs=inputs), caller)
+        program = msgspec.structs.replace(program, inputs=inputs)
         await session.send({"type": "runtime", "language": piston.LANGUAGE, "version": version})
         await session.send({"type": "stage", "stage": "run"})
         output = _Output()
@@ -106,6 +94,25 @@ class PistonSocket:
         )
         for last in output.finish(response, version):
             await session.send(last)
+
+
+async def read_program(
+    context: CompatContext, request: Request, body: bytes
+) -> tuple[Program, str, list[str]]:
+    """Return the program of a request or a first message, its JDK's version, and the ignored fields."""
+    ignored: list[str] = []
+    translate = partial(
+        piston.program_of,
+        body,
+        context.versions(),
+        context.default_version,
+        context.limits,
+        context.limits_max,
+        context.settings.source_bytes,
+        ignored.append,
+    )
+    program, version = await context.offload(request, len(body), translate)
+    return program, version, ignored
 
 
 def _is_init(message: bytes) -> bool:
@@ -122,7 +129,7 @@ def _handle(session: SocketSession, message: bytes) -> None:
             if sent.get("stream") != "stdin":
                 raise _Closed(*WRONG_STREAM)
             if not isinstance(sent.get("data"), str):
-                raise PistonError("data is required as a string")
+                raise BadRequest("data is required as a string")
             session.dialogue.send(sent["data"].encode())
         case "signal":
             if sent.get("signal") not in _SIGNALS:
@@ -140,7 +147,7 @@ class _Output:
 
     def translate(self, event: DialogueEvent) -> Iterator[dict[str, Any]]:
         if isinstance(event, Restarted):
-            raise PistonError(event.reason)
+            raise BadRequest(event.reason)
         if isinstance(event, Output) and (text := self._decoders[event.stream].decode(event.data)):
             yield self._data(event.stream, text)
 
@@ -148,10 +155,10 @@ class _Output:
         """Yield what only the result has (compile errors, the value of `run()`, unit tests), and the exit."""
         result = response.result
         if piston.is_unfinished(result):
-            raise PistonError(result.message or "the cluster could not run it: try again")
+            raise BadRequest(result.message or "the cluster could not run it: try again")
         run = piston.execution_of(response, version).run
         if run.status == "XX":
-            raise PistonError(run.message)
+            raise BadRequest(run.message)
         for stream, text in ((Stream.STDOUT, run.stdout), (Stream.STDERR, run.stderr)):
             if rest := text[self._sent[stream] :]:
                 yield self._data(stream, rest)

@@ -12,17 +12,15 @@ import msgspec
 from msgspec import UNSET, UnsetType
 
 from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
-from cluster.gateway.compat.base64_text import from_base64
-from cluster.gateway.compat.output import merged_output, printed_output
-from cluster.gateway.compat.submitted_files import as_text, size_error
-from cluster.gateway.compat.support_files import with_files
+from cluster.gateway.compat.submitted_files import as_text, from_base64, size_error, with_files
 from cluster.gateway.compat.versions import is_any, newest_matching
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
 from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
-from cluster.gateway.suite_results import as_run
+from cluster.gateway.problems import BadRequest
+from cluster.gateway.suite_results import as_run, merged_output, printed_output
 from cluster.limits import Limits, written
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
@@ -70,10 +68,6 @@ _FIELDS = (
 _FILE_FIELDS = ("name", "content", "encoding")
 
 
-class PistonError(Exception):
-    """A request that Piston refuses with 400 and this message."""
-
-
 class Stage(msgspec.Struct, frozen=True, kw_only=True):
     """The result of compiling or of running. Times in milliseconds, memory in bytes.
 
@@ -116,48 +110,48 @@ def program_of(
     """Return the program that a request asks for, and the version of the JDK that it should run on.
 
     Raises:
-        PistonError: the request is refused, with Piston's words.
+        BadRequest: the request is refused, with Piston's words.
     """
     asked = decode_object(body)
     language = asked.get("language")
     selector = asked.get("version")
     files = asked.get("files")
     if not language or not isinstance(language, str):
-        raise PistonError("language is required as a string")
+        raise BadRequest("language is required as a string")
     if not selector or not isinstance(selector, str):
-        raise PistonError("version is required as a string")
+        raise BadRequest("version is required as a string")
     if not isinstance(files, list):
-        raise PistonError("files is required as an array")
+        raise BadRequest("files is required as an array")
     if len(files) > FILES_MAX + 1:  # one is the program
-        raise PistonError(f"{len(files)} files: {FILES_MAX + 1} are the most")
+        raise BadRequest(f"{len(files)} files: {FILES_MAX + 1} are the most")
     for index, file in enumerate(files):
         if not isinstance(file, dict) or not isinstance(file.get("content"), str):
-            raise PistonError(f"files[{index}].content is required as a string")
+            raise BadRequest(f"files[{index}].content is required as a string")
     version = None
     if language.lower() in {LANGUAGE, *ALIASES}:
         version = (
             default_version if is_any(selector) else newest_matching(versions, selector, default_version)
         )
     if not version:
-        raise PistonError(f"{language[:40]}-{selector[:40]} runtime is unknown")
+        raise BadRequest(f"{language[:40]}-{selector[:40]} runtime is unknown")
     limits = limits_of(asked, default, maximum)
     source, others = _files(files)
     stdin = asked.get("stdin") or ""
     if not isinstance(stdin, str):
-        raise PistonError("stdin must be a string")
+        raise BadRequest("stdin must be a string")
     if not stdin.endswith("\n"):
         stdin += "\n"  # as Piston does, so that a program that reads a line finds one
     if len(stdin.encode()) > STDIN_MAX:
-        raise PistonError(f"stdin is larger than {STDIN_MAX} bytes")
+        raise BadRequest(f"stdin is larger than {STDIN_MAX} bytes")
     given = Input(_args(asked.get("args")), stdin.encode())
     options = Options(java=0 if is_any(selector) else feature_release(version))
     program = Program((source,), inputs=(given,), limits=limits, options=options)
     try:
         program = with_files(program, others)
     except InvalidFiles as error:
-        raise PistonError(str(error)) from error
+        raise BadRequest(str(error)) from error
     if words := size_error(program, source_bytes):
-        raise PistonError(words)
+        raise BadRequest(words)
     report_unknown((name for name, value in asked.items() if value and value != -1), _FIELDS, ignored)
     report_unknown((name for file in files for name in file), _FILE_FIELDS, ignored)
     options = msgspec.structs.replace(options, expected_class=_expected_class(source))
@@ -174,7 +168,7 @@ def package_of(body: bytes, versions: Sequence[str]) -> str | None:
     """Return the version of the JDK that a request for a package means; None if there is none.
 
     Raises:
-        PistonError: the body is no JSON object.
+        BadRequest: the body is no JSON object.
     """
     asked = decode_object(body)
     language = asked.get("language")
@@ -188,7 +182,7 @@ def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits)
     """Return the limits of a request; none, zero, or a memory limit of -1 means this gateway's default.
 
     Raises:
-        PistonError: a limit is no number, negative, or above the highest one.
+        BadRequest: a limit is no number, negative, or above the highest one.
     """
     most = {
         "compile_memory_limit": float("inf"),
@@ -204,13 +198,13 @@ def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits)
         if not value:
             continue
         if isinstance(value, bool) or not isinstance(value, int | float):
-            raise PistonError(f"If specified, {name} must be a number")
+            raise BadRequest(f"If specified, {name} must be a number")
         if value > limit:
-            raise PistonError(f"{name} cannot exceed the configured limit of {written(limit)}")
+            raise BadRequest(f"{name} cannot exceed the configured limit of {written(limit)}")
         if value < 0:
             if name.endswith("memory_limit"):
                 continue
-            raise PistonError(f"{name} must be non-negative")
+            raise BadRequest(f"{name} must be non-negative")
         chosen[name] = value
     seconds = {
         "wall_s": chosen.get("run_timeout"),
@@ -263,13 +257,13 @@ def execution_of(response: JobResponse, version: str) -> Execution:
 
 
 def decode_object(body: bytes) -> dict[str, Any]:
-    """Decode a JSON object; raise PistonError for anything else."""
+    """Decode a JSON object; raise BadRequest for anything else."""
     try:
         asked = parse_json(json_of(body))
     except (msgspec.DecodeError, UnicodeDecodeError, JsonLimitError) as error:
-        raise PistonError(f"the body is not JSON: {error}") from error
+        raise BadRequest(f"the body is not JSON: {error}") from error
     if not isinstance(asked, dict):
-        raise PistonError("language is required as a string")
+        raise BadRequest("language is required as a string")
     return asked
 
 
@@ -284,7 +278,7 @@ def _files(files: list[dict[str, Any]]) -> tuple[Source, list[tuple[str, bytes]]
     for index, file in enumerate(files):
         name = file.get("name") or f"file{index}.code"
         if not isinstance(name, str):
-            raise PistonError(f"files[{index}].name must be a string")
+            raise BadRequest(f"files[{index}].name must be a string")
         encoding = file.get("encoding")
         text = encoding not in ("base64", "hex")  # a tuple, not a set: the value may be unhashable
         data = _bytes(index, file["content"], encoding)
@@ -293,7 +287,7 @@ def _files(files: list[dict[str, Any]]) -> tuple[Source, list[tuple[str, bytes]]
         else:
             others.append((_below(name), data))
     if first is None:
-        raise PistonError("files must include at least one utf8 encoded file")
+        raise BadRequest("files must include at least one utf8 encoded file")
     return first, others
 
 
@@ -316,16 +310,16 @@ def _bytes(index: int, content: str, encoding: Any) -> bytes:
             return binascii.unhexlify(content)
         return content.encode()
     except (binascii.Error, ValueError) as error:
-        raise PistonError(f"files[{index}].content is not {encoding or 'utf8'}: {error}") from error
+        raise BadRequest(f"files[{index}].content is not {encoding or 'utf8'}: {error}") from error
 
 
 def _args(given: Any) -> tuple[str, ...]:
     args = given or []
     if not isinstance(args, list) or len(args) > ARGS_MAX:
-        raise PistonError(f"args must be an array of at most {ARGS_MAX} strings")
+        raise BadRequest(f"args must be an array of at most {ARGS_MAX} strings")
     words = tuple(arg if isinstance(arg, str) else msgspec.json.encode(arg).decode() for arg in args)
     if any(len(word) > ARG_CHARACTERS_MAX or "\0" in word for word in words):
-        raise PistonError(f"an argument may have {ARG_CHARACTERS_MAX} characters, and no NUL among them")
+        raise BadRequest(f"an argument may have {ARG_CHARACTERS_MAX} characters, and no NUL among them")
     return words
 
 

@@ -14,8 +14,8 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.web.server import Request
 
+from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Header
 from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
 from cluster.gateway.capacity import JOBS_PER_SLOT
@@ -53,11 +53,12 @@ _FAULTS = frozenset({Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 """Ends of a program that another try may change; one that lost several workers may be their end, too."""
 
 
-class SandboxFusion(Interface):
-    """The endpoints. What is wrong with a request is in `detail`."""
+class SandboxFusion(Interface[CompatContext]):
+    """The endpoints."""
 
     def __init__(self, context: CompatContext) -> None:
-        self._context = context
+        super().__init__(context)
+        self.body_paths = {"/run_code": Access.spend}
         self._kept = DetachedCalls(context.node.clock)
         requests = context.jobs.requests
         window = BacklogWindow(lambda: JOBS_PER_SLOT * requests.slots(), per_tenant=requests.has_quantum)
@@ -65,8 +66,8 @@ class SandboxFusion(Interface):
         self._permits = WindowSemaphore(window)
         """A call waits here as long as its client does; the limits on connections and bodies bound them."""
 
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        return (GuardedRoute("/run_code", self._authorization, _refused),)
+    def refuse(self, problem: HttpProblem) -> Reply:
+        return encode_reply({"detail": problem.detail}, problem.status, problem.headers)
 
     @route("GET", "/v1/ping", to=PUBLIC)
     async def ping(self, _request: Request) -> Reply:
@@ -78,24 +79,22 @@ class SandboxFusion(Interface):
         """Compile and run a program, and wait for its result, if it has one within `wait` seconds."""
         context = self._context
         ignored: list[str] = []
+        caller = sender_of(request, context.access, self.read_token)
+        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
+        body = body_of(request)
+        translate = partial(
+            fusion.call_of,
+            body,
+            context.limits,
+            context.limits_max,
+            context.settings.source_bytes,
+            ignored.append,
+            protected=context.settings.compat.protected_tests,
+        )
         try:
-            caller = sender_of(request, context.access, self._authorization)
-            wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
-            body = body_of(request)
-            translate = partial(
-                fusion.call_of,
-                body,
-                context.limits,
-                context.limits_max,
-                context.settings.source_bytes,
-                ignored.append,
-                protected=context.settings.compat.protected_tests,
-            )
             call = await context.offload(request, len(body), translate)
         except Unprocessable as error:
             return encode_reply({"detail": error.detail}, HTTPStatus.UNPROCESSABLE_ENTITY)
-        except HttpProblem as problem:
-            return _refused(problem)
         context.ignored.log(ignored)
 
         options = context.options_for(request, caller)
@@ -153,7 +152,7 @@ class SandboxFusion(Interface):
                 return response
             call = again
 
-    def _authorization(self, header: Header) -> str | None:
+    def read_token(self, header: Header) -> str | None:
         """Return the request's token, which may also be the password in the service's address.
 
         The clients have a setting for the address, and none for a token.
@@ -185,7 +184,3 @@ def _reply(response: JobResponse, call: Call, ignored: Iterable[str]) -> Reply:
         HTTPStatus.GATEWAY_TIMEOUT if failed else HTTPStatus.OK,
         headers,
     )
-
-
-def _refused(problem: HttpProblem) -> Reply:
-    return encode_reply({"detail": problem.detail}, problem.status, problem.headers)

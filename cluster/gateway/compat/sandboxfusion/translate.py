@@ -14,16 +14,15 @@ from cluster.api.protection import NEEDS_PROTECTION
 from cluster.api.returned_files import BYTES_MAX, describe_omission, is_valid_name
 from cluster.api.returned_files import FILES_MAX as FETCHED_FILES_MAX
 from cluster.api.schemas import API_NAME, FILES_MAX, MEMORY_MIN, STDIN_MAX, ApiNames, OnForbidden
-from cluster.gateway.compat.main_source import MAIN, name_source
-from cluster.gateway.compat.output import printed_output
 from cluster.gateway.compat.sandboxfusion import junit
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
-from cluster.gateway.compat.submitted_files import size_error, sort_contents
+from cluster.gateway.compat.submitted_files import BINARIES, MAIN, name_source, size_error, sort_contents
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.parsing.protection_request import add_default_trust
+from cluster.gateway.suite_results import printed_output
 from cluster.limits import MIB, Limits
 from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import declares_tests
@@ -65,7 +64,6 @@ _KILLED = -9
 
 _TRUSTED = ("org.javatuples",)
 """The library that SandboxFusion gives each program. It only holds values, so it can't influence tests."""
-_BINARIES = (".jar", ".class")
 _PLACE = re.compile(r" - at `(?:key in )?\$(.*)`$", re.DOTALL)
 _MISSING = re.compile(r"Object missing required field `(.*)`", re.DOTALL)
 _SPLIT = "protected tests need the solution in `code` and the tests in `files`"
@@ -200,7 +198,7 @@ def call_of(
         raise Unprocessable("there is no source here, and none in `files`", "code")
     support = Support(
         tuple(source for source in contents.sources if source not in compiled),
-        tuple(file for file in contents.files if file.name.endswith(_BINARIES)),
+        tuple(file for file in contents.files if file.name.endswith(BINARIES)),
     )
     fetched = {} if tested else _resolve_names(asked.fetch_files)
     program = Program(

@@ -13,8 +13,7 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.jobe import translate as jobe
 from cluster.gateway.compat.jobe.routes import BASE as JOBE
 from cluster.gateway.compat.judge0 import attributes as judge0
-from cluster.gateway.compat.judge0.about import STATUSES
-from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS
+from cluster.gateway.compat.judge0.results import ALL_FIELDS, DEFAULT_FIELDS, STATUSES
 from cluster.gateway.compat.piston import translate as piston
 from cluster.gateway.compat.piston.routes import BASE as PISTON
 from cluster.gateway.compat.routes import INTERFACES

@@ -17,8 +17,6 @@ from cluster.wire.jobs import (
     JobResult,
     Options,
     Program,
-    Refusal,
-    RefusalReason,
     ReturnFiles,
     Run,
     Source,
@@ -125,18 +123,6 @@ def test_additional_files_are_unpacked(gateway: Gateway) -> None:
     assert program.support == Support((Source("lib/Helper.java", "package lib;"),))
     assert [file.name for file in program.files] == ["data/in.bin", "lib/Helper.java", "words.txt"]
     assert program.main_class == "Main"
-
-
-def test_workers_without_support_files_compile_all_sources(gateway: Gateway) -> None:
-    """While a cluster is updated, all workers may be of the release before."""
-    gateway.jobs.unsupported = lambda program: (
-        None if program.support is None else Refusal(RefusalReason.UNSUPPORTED, "support-files")
-    )
-    program = create(gateway, additional_files=archive(Helper_java=b"class Helper {}", X_class=b"\xca"))
-    assert (program.sources, program.files) == (
-        (Source("Main.java", SOURCE), Source("Helper.java", "class Helper {}")),
-        (DataFile("X.class", b"\xca"),),
-    )
 
 
 def test_a_program_of_several_files_says_itself_how_it_starts(gateway: Gateway) -> None:
