@@ -14,21 +14,22 @@ from cluster.config import NodeConfig
 from cluster.core.events import FaultChanged, LayoutObserved
 from cluster.gateway.auth.access import Access
 from cluster.gateway.callbacks.delivery import callbacks_of, describe_wait
+from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.cleaner import Cleaner
-from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.jobs.jobs import Jobs, Service
 from cluster.gateway.jobs.leases import Leases
 from cluster.gateway.jobs.purge_watcher import PurgeWatcher
 from cluster.gateway.jobs.shared_jobs import ALL, SharedJobs
 from cluster.gateway.jobs.state_watcher import StateWatcher
-from cluster.gateway.jobs.store_monitor import MonitoredStore
+from cluster.gateway.jobs.store_monitor import StoreMonitor
 from cluster.gateway.layout_monitor import LayoutMonitor, fetch_report
-from cluster.gateway.routes.context import GatewayContext
+from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.peer_client import PeerClient
 from cluster.gateway.server.offloader import SWITCH_INTERVAL_S, Offloader, run_in_thread
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.store.engine import Engine
-from cluster.gateway.store.lanes import Lane, LaneRouter
+from cluster.gateway.store.lanes import AsyncStore, Lane
 from cluster.gateway.store.postgres_config import create_shared_database
 from cluster.gateway.store.retries import RetryingWriter
 from cluster.gateway.store.sqlite import FILE, SqliteEngine, SqliteReader
@@ -45,20 +46,20 @@ PEER_LOGS_CONNECT_S = 2.0
 
 
 def create_gateway_context(
+    node: NodeContext,
     requests: CoreBridge,
     access: Access,
     config: NodeConfig,
     reactor: Any,
     opened: list[tuple[str, Any]],
-    slots: Callable[[], int],
     utc: Callable[[], float],
     read_secret: Callable[[Path, str, str], bytes],
     feed: Callable[[FaultChanged | LayoutObserved], None],
     has_spare_capacity: Callable[[], bool],
-) -> GatewayContext:
+) -> RouteContext:
     """Create the parts of this node's gateway; those that must be closed later are added to `opened`.
 
-    `slots` returns the slots of the cluster, `utc` Unix time. `feed` passes an event to the core. For
+    `utc` returns Unix time. `feed` passes an event to the core. For
     `read_secret` see `net.disk.atomic_write`, for `has_spare_capacity` see `StoreThread`.
 
     Raises:
@@ -72,23 +73,24 @@ def create_gateway_context(
     shared = create_shared_database(config, reactor, read_secret)
     state = Path(config.state_directory)
     engine = shared.queue if shared else SqliteEngine(state / FILE, config.gateway)
-    lanes = _open_lanes(engine, shared, config, reactor, opened, has_spare_capacity)
-    store = MonitoredStore(lanes, reactor, utc, shared=shared is not None)
-    opened.append(("store monitor", store.stop))
-    store.start()
+    store = _open_lanes(engine, shared, config, reactor, opened, has_spare_capacity)
+
+    def run(name: str, service: Service) -> None:
+        opened.append((name, service.stop))
+        service.start()
+
+    monitor = StoreMonitor(store, reactor, utc, shared=shared is not None)
+    run("store monitor", monitor)
     watcher = StateWatcher(state, reactor, utc, partial(run_in_thread, reactor), shared=shared is not None)
-    opened.append(("state watcher", watcher.stop))
-    watcher.start()
-    cleaner = Cleaner(store, reactor, utc, (describe_wait(config.gateway.compat), EVICTION_WAIT))
-    opened.append(("cleaner", cleaner.stop))
-    cleaner.start()
+    run("state watcher", watcher)
+    run("cleaner", Cleaner(store, reactor, utc, (describe_wait(config.gateway.compat), EVICTION_WAIT)))
     sys.setswitchinterval(SWITCH_INTERVAL_S)
     offloader = Offloader(reactor, partial(run_in_thread, reactor))
     writer = RetryingWriter(store, reactor)
     submitter = ShardingSubmitter(
         requests,
         reactor,
-        slots,
+        lambda: node.view().slots,
         config.work.deadline_s,
         writer.read_uploads,
         offloader,
@@ -97,22 +99,19 @@ def create_gateway_context(
     )
     times = config.work.jobs_wait_s, config.gateway.jobs_s
     if isinstance(engine, SqliteEngine):
-        jobs = Jobs(submitter, store, writer, utc, config.node, slots, *times)
-        purges = PurgeWatcher(jobs, engine, reactor)
-        opened.append(("purge watcher", purges.stop))
-        purges.start()
+        jobs = Jobs(submitter, store, writer, utc, config.node, *times)
+        run("purge watcher", PurgeWatcher(jobs, engine, reactor))
     else:
-        jobs = shared_jobs = SharedJobs(submitter, store, writer, utc, ALL, slots, *times)
-        leases = Leases(store, engine, shared_jobs, reactor)
-        opened.append(("leases", leases.stop))
-        leases.start()
+        jobs = shared_jobs = SharedJobs(submitter, store, writer, utc, ALL, *times)
+        run("leases", Leases(store, engine, shared_jobs, reactor))
         fetch = partial(fetch_report, Agent(reactor))
         jobs.services.append(
-            LayoutMonitor(config.gateway, reactor, fetch=fetch, store_status=store.status, feed=feed)
+            LayoutMonitor(config.gateway, reactor, fetch=fetch, store_status=monitor.status, feed=feed)
         )
     opened.append(("jobs", jobs.stop))
     opened.append(("call-backs", callbacks.stop))
-    return GatewayContext(
+    return RouteContext(
+        node=node,
         requests=requests,
         access=access,
         peers=PeerClient(agent, reactor),
@@ -122,7 +121,7 @@ def create_gateway_context(
         utc=utc,
         callbacks=callbacks,
         jobs=jobs,
-        store_status=lambda: watcher.annotate(store.status()),
+        store_status=lambda: watcher.annotate(monitor.status()),
         report_fault=lambda cause, detail: feed(FaultChanged(cause, detail)),
         state_directory=state,
     )
@@ -135,7 +134,7 @@ def _open_lanes(
     reactor: Any,
     opened: list[tuple[str, Any]],
     has_spare_capacity: Callable[[], bool],
-) -> LaneRouter:
+) -> AsyncStore:
     wait_s = config.gateway.store_wait_s if shared else 0.0
 
     def create_thread(lane: Lane, engine: Engine, outage: Outage | None = None) -> StoreThread:
@@ -156,12 +155,12 @@ def _open_lanes(
     if shared is None:
         reader = SqliteReader(Path(config.state_directory) / FILE, config.gateway)
         threads[Lane.REPORTS] = create_thread(Lane.REPORTS, reader)
-        lanes = LaneRouter(threads)
+        lanes = AsyncStore(threads)
         opened.append(("job store", lanes.close))
         return lanes
     for lane in shared.engines.keys() - {Lane.QUEUE}:
         threads[lane] = create_thread(lane, shared.engines[lane], threads[Lane.QUEUE].outage)
-    lanes = LaneRouter(threads)
+    lanes = AsyncStore(threads)
     watchdog = Watchdog(shared.interrupt, lanes.expire)
 
     def close() -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from http import HTTPStatus
 
-import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred, succeed
@@ -19,7 +18,6 @@ from cluster.gateway.auth.early_check import OUR_OWN, EarlyCheck
 from cluster.gateway.auth.origins import Origins
 from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
-from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.extension import ExtensionFactory
 from cluster.gateway.hints.finder import IN_LIBRARY_HINT, find_hints, format_first
@@ -30,17 +28,16 @@ from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.routes.app import NodeSite
 from cluster.gateway.routes.assets import Page
 from cluster.gateway.routes.assist import AssistRoutes
-from cluster.gateway.routes.context import GatewayContext, RouteContext
+from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.interfaces import mount_guards, mount_routes
 from cluster.gateway.routes.openapi import OpenApiRoute, document
 from cluster.gateway.routes.openapi_parts import PLAIN, STATUS_TEXTS, describe_body, describe_response
 from cluster.gateway.routes.responses import job_reply
 from cluster.gateway.routes.root import COMPILE_AND_RUN, RootResource
 from cluster.gateway.routes.route import Route, route, routes_of
-from cluster.gateway.routes.stats import RollingStats
 from cluster.gateway.routes.v1 import Api
 from cluster.gateway.server.plain_http import OWNER_NEEDS_HTTPS, is_from_this_host
-from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
+from cluster.gateway.server.requests import body_of, correlation_of, sender_of
 from cluster.ids import Role
 from cluster.wire.hints import BARE_STATEMENTS, NEWER_JAVA, RELEASE_TOO_LOW
 from cluster.wire.jobs import JobResult, Program, Verdict
@@ -60,12 +57,8 @@ class GatewaySite(NodeSite):
         extensions: the further applications that it serves.
     """
 
-    def __init__(
-        self, context: NodeContext, gateway: GatewayContext, extensions: Iterable[ExtensionFactory]
-    ) -> None:
-        self._gateway = RouteContext(
-            **attrs.asdict(gateway, recurse=False), node=context, stats=RollingStats()
-        )
+    def __init__(self, gateway: RouteContext, extensions: Iterable[ExtensionFactory]) -> None:
+        self._gateway = gateway
         self._api = Api(self._gateway)
         self._assist = AssistRoutes(self._gateway)
         self.extensions = [create(self._gateway) for create in extensions]
@@ -102,7 +95,7 @@ class GatewaySite(NodeSite):
             open_paths,
             local_only=gateway.settings.local_only,
         )
-        super().__init__(context, gateway.peers)
+        super().__init__(gateway.node, gateway.peers)
 
     def routes(self) -> Iterable[Route]:
         yield from self._api.routes()
@@ -194,8 +187,7 @@ class GatewaySite(NodeSite):
 
     def guard(self, request: Request) -> None:
         """Refuse clients that may not send programs, or are over their rate for reading jobs and logs."""
-        access = self._gateway.access
-        access.read(caller_of(request, access))
+        self._gateway.reader(request)
 
     def watch(self, request: Request) -> Callable[[], object]:
         def abort() -> None:
@@ -223,8 +215,8 @@ class GatewaySite(NodeSite):
 
 
 def gateway_resource(
-    context: NodeContext, gateway: GatewayContext, extensions: Iterable[ExtensionFactory]
+    gateway: RouteContext, extensions: Iterable[ExtensionFactory]
 ) -> RootResource[GatewaySite]:
     """Build the resource that a gateway's HTTP port serves."""
-    site = GatewaySite(context, gateway, extensions)
+    site = GatewaySite(gateway, extensions)
     return RootResource(site, site.klein.resource())

@@ -12,7 +12,8 @@ import itertools
 import os
 import shlex
 import signal
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -374,15 +375,13 @@ class LocalCluster:
             StorageError: the directory can't be written.
         """
         self._check_settings(layout)
-        try:
+        with self._writing():
             self.directory.mkdir(parents=True, exist_ok=True)
             with one_at_a_time(self.directory / "lock"):
                 if not self.can_follow(layout):
                     self._change_nodes(layout, report)
                 elif self.layout != layout:
                     self._change_settings(layout)
-        except OSError as error:
-            raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
     def store_layout(self, layout: Layout) -> None:
         """Write `cluster.json`, and nothing else.
@@ -390,7 +389,8 @@ class LocalCluster:
         Raises:
             StorageError: the directory can't be written.
         """
-        self._write(self._layout_file, msgspec.json.encode(layout))
+        with self._writing():
+            replace_file(self._layout_file, msgspec.json.encode(layout), PUBLIC_MODE)
 
     def mark_unfinished(self) -> None:
         """Have the next `make` arrange all nodes' directories. No node starts before that.
@@ -398,11 +398,13 @@ class LocalCluster:
         Raises:
             StorageError: the directory can't be written.
         """
-        self._write(self._unfinished_file, b"")
+        with self._writing():
+            replace_file(self._unfinished_file, b"", PUBLIC_MODE)
 
-    def _write(self, file: Path, data: bytes) -> None:
+    @contextmanager
+    def _writing(self) -> Iterator[None]:
         try:
-            replace_file(file, data, PUBLIC_MODE)
+            yield
         except OSError as error:
             raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
@@ -458,7 +460,7 @@ class LocalCluster:
         with one_at_a_time(self.directory / "lock"):
             old = self.layout
             layout = msgspec.structs.replace(old, changed_peers=tuple(sorted(peers)))
-            try:
+            with self._writing():
                 for node in layout.ids():
                     if node in old.ids() and self.node_directory(node).exists():
                         node_files.write_config(self.config_file(node), layout.document(node))
@@ -468,8 +470,6 @@ class LocalCluster:
                         digests = {**life.settings, "members": layout.digests(node)["members"]}
                         self._remember(node, msgspec.structs.replace(life, settings=digests))
                 self.store_layout(layout)
-            except OSError as error:
-                raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
     def renew_certificates(self, node: int) -> bool:
         """Renew a node's certificates if they end soon; return whether they did. `outdated` then names it.
@@ -483,24 +483,14 @@ class LocalCluster:
             validity = certificates.read_validity(self.config_file(node))
             if validity is None or not certificates.needs_renewal(validity):
                 return False
-            try:
+            with self._writing():
                 certificates.renew(self.config_file(node), self.directory / AUTHORITY)
-            except OSError as error:
-                raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
             return True
 
     def _make_node(self, layout: Layout, node: int) -> None:
         from cluster.local import node_files
 
         node_files.make_node(self.config_file(node), layout.document(node), self.directory / AUTHORITY)
-
-    def _share_owner_token(self, node: int) -> None:
-        from cluster.local import node_files
-
-        try:
-            node_files.share_owner_token(self.directory, self.config_file(node))
-        except OSError as error:
-            raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
 
     # --- processes ---------------------------------------------------------------------------------
 
@@ -529,6 +519,8 @@ class LocalCluster:
             return self._start(nodes)
 
     def _start(self, nodes: tuple[int, ...]) -> tuple[int, ...]:
+        from cluster.local import node_files
+
         if self._unfinished_file.exists():
             raise EnvironmentFault("a change of the cluster's options was interrupted: run `javacluster up`")
         missing = tuple(node for node in nodes or self.layout.ids() if not self._checked(node).pid)
@@ -540,7 +532,8 @@ class LocalCluster:
                 # Its disk was lost. A new record has no vote at first (N5).
                 self._make_node(self.layout, node)
             if node in self.layout.gateway_ids():
-                self._share_owner_token(node)
+                with self._writing():
+                    node_files.share_owner_token(self.directory, self.config_file(node))
             # Each start begins a new output file, so that `up` can show the last line of a node that ended.
             self.output_file(node).unlink(missing_ok=True)
         variables = self._list_variables()

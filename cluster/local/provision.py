@@ -7,6 +7,7 @@ here a node may not vote yet; it gains the vote by itself (N5).
 from __future__ import annotations
 
 import shlex
+from contextlib import closing
 from pathlib import Path
 
 from cluster.config import NodeConfig
@@ -129,11 +130,8 @@ def make_record(config: NodeConfig) -> list[str]:
     """
     path = Path(config.state_directory) / RECORD
     missing = not path.exists()
-    store = RecordStore(Path(config.state_directory))
-    try:
+    with closing(RecordStore(Path(config.state_directory))) as store:
         store.create(config.cluster, config.node, voters_hash(config.cluster, config.voters))
-    finally:
-        store.close()
     return [str(path)] if missing else []
 
 
@@ -143,11 +141,8 @@ def accept_voters(config: NodeConfig) -> str:
     Raises:
         EnvironmentFault: the node runs, or was never set up.
     """
-    store = RecordStore(Path(config.state_directory))
-    try:
+    with closing(RecordStore(Path(config.state_directory))) as store:
         store.change_voters(config.cluster, config.node, voters_hash(config.cluster, config.voters))
-    finally:
-        store.close()
     return f"node {config.node} accepts the peers {', '.join(map(str, config.voters))}"
 
 
@@ -157,19 +152,13 @@ def give_up_vote(config: NodeConfig) -> str:
     Raises:
         EnvironmentFault: the node runs, or was never set up.
     """
-    store = RecordStore(Path(config.state_directory))
-    try:
+    with closing(RecordStore(Path(config.state_directory))) as store:
         store.give_up_vote(config.cluster, config.node, voters_hash(config.cluster, config.voters))
-    finally:
-        store.close()
     return f"node {config.node} votes again when it has followed a leader for {config.timing.rejoin_s:g} s"
 
 
 def store_missed_stamp(config: NodeConfig, voter_list: VoterList) -> None:
     """Give a stopped peer the leader's list if it missed the first stamp, to let it start with new peers."""
-    store = RecordStore(Path(config.state_directory))
-    try:
+    with closing(RecordStore(Path(config.state_directory))) as store:
         if store.has_other_voters(config.cluster, config.node, voters_hash(config.cluster, config.voters)):
             store.store_voter_list(config.cluster, config.node, voter_list)
-    finally:
-        store.close()

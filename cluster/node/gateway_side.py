@@ -59,12 +59,12 @@ class GatewaySide:
             descriptor = os.open(Path(config.state_directory, OWNER_FILE), os.O_RDONLY)
             cleanups.append(("owner", lambda: os.close(descriptor)))
         self._context = create_gateway_context(
+            node=node,
             requests=bridge,
             access=access,
             config=config,
             reactor=reactor,
             opened=cleanups,
-            slots=lambda: node.view().slots,
             utc=unix_seconds,
             read_secret=read_secret,
             feed=feed_core,
@@ -75,7 +75,7 @@ class GatewaySide:
         own_cores = count_cpus()
         self._jobs.requests.cores = SlotCount(lambda: count_cores(node.view(), own_cores), reactor)
         extensions = select_extensions(config.gateway, reactor)
-        self.resource = gateway_resource(node, self._context, extensions)
+        self.resource = gateway_resource(self._context, extensions)
 
     def start_jobs(self) -> None:
         """Begin to submit asynchronous jobs to the core."""
@@ -104,7 +104,7 @@ class GatewaySide:
         """Yield the metrics of tokens, callbacks, asynchronous jobs, extensions and the job store."""
         yield from access_readings(len(self._access), self._access.counters)
         yield from callback_readings(self._context.callbacks.results)
-        yield from job_readings(*attrs.astuple(self._jobs.totals()))
+        yield from job_readings(*attrs.astuple(self._jobs.store.totals()))
         for extension in self.resource.site.extensions:
             yield from extension.read_metrics()
         if (status := self.read_store_status()) is not None:

@@ -50,11 +50,10 @@ from cluster.core.snapshots import NodeSettings, initial_metadata
 from cluster.errors import ClusterError, EnvironmentFault
 from cluster.gateway.auth.access import access_of
 from cluster.gateway.auth.operators import OperatorAuth
-from cluster.gateway.capacity import SlotCount
+from cluster.gateway.capacity import SlotCount, estimate_dialogue_places
 from cluster.gateway.cluster_view import ClusterView, view_of
 from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
-from cluster.gateway.dialogue_capacity import estimate_dialogue_places
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.offloader import run_in_thread
 from cluster.ids import Boot, NodeId, Role, voters_hash

@@ -29,7 +29,7 @@ from cluster.gateway.context import NodeContext
 from cluster.gateway.core_bridge import CoreBridge
 from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.routes.app import node_resource
-from cluster.gateway.routes.context import GatewayContext
+from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.peer_client import PeerClient
 from cluster.gateway.server.offloader import Offloader
 from cluster.gateway.sharding.submitter import ShardingSubmitter
@@ -226,10 +226,10 @@ class Gateway:
         offloader = Offloader(self.clock, lambda work: self.in_thread(work))
         submitter = ShardingSubmitter(self.requests, self.clock, slots, 60.0, writer.read_uploads, offloader)
         times = WorkSettings().jobs_wait_s, self.settings.jobs_s
-        self.jobs = Jobs(submitter, self.store, writer, self.utc, 0, slots, *times)
+        self.jobs = Jobs(submitter, self.store, writer, self.utc, 0, *times)
         self.jobs.start()
         self.faults = {}
-        self.context = GatewayContext(
+        self.context = RouteContext(
             self.requests,
             self.access,
             PeerClient(self.peer._agent, self.clock),
@@ -239,13 +239,14 @@ class Gateway:
             self.utc,
             self.callbacks,
             self.jobs,
+            node=self.node_context,
             report_fault=self.faults.__setitem__,
             store_status=lambda: self.store_status,
         )
         extensions = [partial(Exercises, fetch=self._fetch_platform)]
         if not self.settings.exercises:
             extensions = select_extensions(self.settings, self.clock)
-        self.resource = gateway_resource(self.node_context, self.context, extensions)
+        self.resource = gateway_resource(self.context, extensions)
         (self.exercises,) = self.resource.site.extensions
         self.client = client_of(self.resource)
 

@@ -66,7 +66,7 @@ class Scene:
             offloader,
             has_quantum=self.has_quantum,
         )
-        return kind(submitter, self.store, writer, self.clock.seconds, me, slots, 1000, SETTINGS.jobs_s)
+        return kind(submitter, self.store, writer, self.clock.seconds, me, 1000, SETTINGS.jobs_s)
 
     def send(self, text: str = "class A {}", key: str = "", tenant: str = "") -> StoredJob:
         return result(self.jobs.send(request(text, key, tenant)))

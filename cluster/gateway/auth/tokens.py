@@ -23,6 +23,9 @@ _SCHEME = "bearer"
 _KEY_DIGITS = 8
 """A token is looked up by the first digits of its hash, and compared by all of them in constant time."""
 
+OTHER_HEADERS = ("X-API-KEY", "X-Auth-Token", "X-RapidAPI-Key")
+"""Headers in which clients of Jobe, of Judge0 and of Judge0's public service send their token."""
+
 
 def bearer(header: Header) -> str | None:
     """Return the header in which this gateway's own interfaces expect a token."""
@@ -184,3 +187,17 @@ class Tokens:
         self.counters["", "refused"] += 1
         challenge = f'Bearer realm="javacluster"{error}'
         return HttpProblem(HTTPStatus.UNAUTHORIZED, text, {"WWW-Authenticate": challenge})
+
+
+def authorization_of(header: Header) -> str | None:
+    """Return the request's token in the form of an `Authorization` header.
+
+    The token may be sent as a bearer token, or as clients of the other systems send theirs.
+    """
+    authorization = header("Authorization")
+    for name in OTHER_HEADERS:
+        if authorization is None and (sent := header(name)):
+            authorization = sent
+    if authorization is not None and " " not in authorization.strip():
+        authorization = f"Bearer {authorization}"
+    return authorization

@@ -29,11 +29,11 @@ from cluster.backoff import increase_backoff
 from cluster.core.jobs.gateway.library_detector import count_tests
 from cluster.core.jobs.gateway.timing import with_queue_time
 from cluster.gateway.backlog_window import EVERYONE, PATIENCE_S, BacklogWindow, Place
-from cluster.gateway.capacity import JOBS_PER_SLOT, SlotCount
+from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions, report_failure
 from cluster.gateway.jobs.leader_watch import LeaderLost, LeaderWatch
 from cluster.gateway.jobs.stored_job import StoredJob
-from cluster.gateway.server.offloader import Offloader, weigh_program
+from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.store.claims import ClaimedJobs, Room
 from cluster.gateway.store.lanes import AsyncStore
@@ -157,13 +157,10 @@ class Dispatcher:
         requests: ShardingSubmitter,
         store: AsyncStore,
         writer: RetryingWriter,
-        clock: IReactorTime,
         utc: Callable[[], float],
-        slots: Callable[[], int],
         wait_s: float,
         job_of: Callable[[ClaimedJob], StoredJob],
         finish: Callable[[StoredJob, JobResponse, Callable[[], None]], None],
-        offloader: Offloader,
         leader: LeaderWatch,
     ) -> None:
         """`writer` is for writes that must not be lost; `wait_s` is how long jobs may be queued.
@@ -173,13 +170,12 @@ class Dispatcher:
         self._requests = requests
         self._store = store
         self._writer = writer
-        self._clock = clock
+        self._clock = clock = requests.clock
         self._utc = utc
-        self._count_slots = SlotCount(slots, clock)
+        self._count_slots = requests.slots
         self._wait_s = wait_s
         self._job_of = job_of
         self._finish = finish
-        self._offloader = offloader
         self._leader = leader
         leader.on_found.append(self.wake)
         self._sent: dict[str, _Sent] = {}
@@ -321,7 +317,7 @@ class Dispatcher:
             text = "the stored program is damaged: send it again"
             self._end(sent, JobResponse(job.id, JobResult(Verdict.INTERNAL_ERROR, text)))
             return
-        pending = self._offloader.run(
+        pending = self._requests.offloader.run(
             weigh_program(spec.program), job.tenant, lambda: longest_s(spec.program)
         )
         job.abandon = pending.cancel

@@ -49,7 +49,6 @@ from cluster.gateway.store.records import (
     NewJob,
     Rejection,
     StoredResult,
-    Totals,
     size_of,
 )
 from cluster.gateway.store.retries import RetryingWriter
@@ -131,7 +130,6 @@ class Jobs:
         writer: RetryingWriter,
         utc: Callable[[], float],
         me: int,
-        slots: Callable[[], int],
         wait_s: float,
         jobs_s: float,
     ) -> None:
@@ -139,15 +137,12 @@ class Jobs:
 
         A job may be queued for `wait_s`, and is kept for `jobs_s` after it ends.
         """
-        clock = requests.clock
-        offloader = requests.offloader
         self.requests = requests
         """Runs all programs, also those of synchronous requests."""
         self.store = store
-        self.offloader = offloader
-        self.long_polls = LongPolls(clock)
-        self.leader = LeaderWatch(clock)
-        self._clock = clock
+        self.offloader = requests.offloader
+        self.long_polls = LongPolls(requests.clock)
+        self.leader = LeaderWatch(requests.clock)
         self.now = utc
         self._me = me
         self._jobs_s = jobs_s
@@ -160,13 +155,10 @@ class Jobs:
             requests=self.requests,
             store=store,
             writer=self._writer,
-            clock=clock,
             utc=utc,
-            slots=slots,
             wait_s=wait_s,
             job_of=self._prepare,
             finish=self._finish,
-            offloader=offloader,
             leader=self.leader,
         )
         self.on_end: list[Callable[[StoredJob], None]] = []
@@ -194,9 +186,6 @@ class Jobs:
         self._dispatcher.start()
         for service in self.services:
             service.start()
-
-    def totals(self) -> Totals:
-        return self.store.totals()
 
     def stop(self) -> None:
         """Start no further jobs; those that wait are run after the next start."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
-from typing import TypeVar
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IReactorTime
@@ -13,10 +12,8 @@ from twisted.python.failure import Failure
 
 from cluster.api.job_store import JobStoreStatus, ReplicationStatus
 from cluster.errors import StorageError
-from cluster.gateway.store.engine import Topic
-from cluster.gateway.store.lanes import AsyncStore, Lane, Subscriber
+from cluster.gateway.store.lanes import AsyncStore
 from cluster.gateway.store.probe import check_writable, read_backlog, read_replication
-from cluster.gateway.store.records import Totals
 from cluster.gateway.store.store import JobStore
 from cluster.timer import Timer
 
@@ -29,12 +26,11 @@ while jobs fail."""
 HUNG_S = 15.0
 """Seconds after which a store that has not completed a probe counts as failed."""
 
-T = TypeVar("T")
 _Findings = tuple[tuple[int, float | None], ReplicationStatus | None]
 
 
-class MonitoredStore:
-    """An `AsyncStore` that records the errors of all work, and probes the store periodically."""
+class StoreMonitor:
+    """Records the errors of all work on the store, and probes it periodically."""
 
     _log = Logger()
 
@@ -42,7 +38,7 @@ class MonitoredStore:
         self, store: AsyncStore, clock: IReactorTime, utc: Callable[[], float], *, shared: bool
     ) -> None:
         """`utc` returns Unix time; `shared`: several gateways use the store."""
-        self.generation = store.generation
+        store.on_error = self._record_error
         self._store = store
         self._clock = clock
         self._utc = utc
@@ -55,26 +51,6 @@ class MonitoredStore:
         self._replication: ReplicationStatus | None = None
         self._timer = Timer(clock)
 
-    def totals(self) -> Totals:
-        """See `AsyncStore`."""
-        return self._store.totals()
-
-    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """See `AsyncStore`."""
-        return self._store.do(work).addErrback(self._record_error)
-
-    def do_in(self, lane: Lane, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """See `AsyncStore`."""
-        return self._store.do_in(lane, work).addErrback(self._record_error)
-
-    def subscribe(self, topic: Topic, subscriber: Subscriber) -> None:
-        """See `AsyncStore`."""
-        self._store.subscribe(topic, subscriber)
-
-    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        """See `AsyncStore`."""
-        return self._store.do_without_waiting(work).addErrback(self._record_error)
-
     def status(self) -> JobStoreStatus:
         """Return the state as of the last probe."""
         hung = self._clock.seconds() - self._probing_since >= HUNG_S
@@ -83,7 +59,13 @@ class MonitoredStore:
         return JobStoreStatus(not error, error, self._shared, self._backlog, oldest_s, self._replication)
 
     def start(self) -> None:
-        """Probe now, and schedule the next probe."""
+        self._timer.repeat(PROBE_S, self._probe)
+
+    def stop(self) -> None:
+        """Stop probing."""
+        self._timer.close()
+
+    def _probe(self) -> Deferred[None]:
         self._probing_since = began = self._clock.seconds()
         writes = bool(self._error) or began - self._wrote_at >= WRITE_S
 
@@ -100,20 +82,15 @@ class MonitoredStore:
                     self._error = ""
                     self._log.warn("the job store works again")
 
-        probed = self.do_without_waiting(probe)
-        probed.addCallbacks(succeeded, self._probe_failed).addCallback(self._schedule)
-
-    def stop(self) -> None:
-        """Stop probing."""
-        self._timer.close()
+        probed = self._store.do_without_waiting(probe)
+        return probed.addCallbacks(succeeded, self._probe_failed).addCallback(self._end_probe)
 
     def _probe_failed(self, failure: Failure) -> None:
         if not failure.check(StorageError):
             self._log.failure("the job store can't be probed", failure)
 
-    def _schedule(self, _result: None) -> None:
+    def _end_probe(self, _result: None) -> None:
         self._probing_since = math.inf
-        self._timer.set(PROBE_S, self.start)
 
     def _record_error(self, failure: Failure) -> Failure:
         if failure.check(StorageError) and not self._timer.is_closed:

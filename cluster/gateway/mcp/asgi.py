@@ -7,16 +7,16 @@ to ask the node goes back to the reactor.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, MutableMapping
+from collections.abc import Awaitable, Callable, MutableMapping
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, suppress
 from threading import Thread
 from typing import Any, TypeVar
 
-import attrs
-
 from twisted.internet.defer import Deferred, maybeDeferred
 from twisted.python.failure import Failure
+
+from cluster.gateway.problems import TEXT, Reply
 
 T = TypeVar("T")
 
@@ -25,15 +25,6 @@ Application = Callable[
     [Message, Callable[[], Awaitable[Message]], Callable[[Message], Awaitable[None]]], Awaitable[None]
 ]
 """An ASGI application."""
-
-
-@attrs.define
-class Response:
-    """An application's response."""
-
-    status: int = 500
-    headers: Mapping[str, str] = attrs.field(factory=dict)
-    body: bytes = b""
 
 
 class Bridge:
@@ -57,7 +48,7 @@ class Bridge:
         reactor.addSystemEventTrigger("during", "shutdown", self._stop)
         reactor.callWhenRunning(thread.start)
 
-    async def answer(self, scope: Message, body: bytes) -> Response:
+    async def answer(self, scope: Message, body: bytes) -> Reply:
         """Have a request answered, in the reactor's thread; cancelling this cancels the work for it."""
         if self._application is None and self.failure is None:
             ready: Deferred[None] = Deferred()
@@ -116,9 +107,9 @@ class Bridge:
         with suppress(RuntimeError):
             self._loop.call_soon_threadsafe(self._ended.set)
 
-    async def _respond(self, scope: Message, body: bytes) -> Response:
+    async def _respond(self, scope: Message, body: bytes) -> Reply:
         assert self._application is not None  # noqa: S101 (for the type checker: `answer` has waited for it)
-        response = Response()
+        sent: list[Message] = []
         parts = [body]
 
         async def receive() -> Message:
@@ -128,14 +119,12 @@ class Bridge:
             raise AssertionError("nobody sets this event")
 
         async def send(message: Message) -> None:
-            if message["type"] == "http.response.start":
-                response.status = message["status"]
-                response.headers = {name.decode(): value.decode() for name, value in message["headers"]}
-            else:
-                response.body += message.get("body", b"")
+            sent.append(message)
 
         await self._application(scope, receive, send)
-        return response
+        start, *rest = sent
+        content_type = dict(start["headers"]).get(b"content-type", b"").decode()
+        return Reply(start["status"], b"".join(each.get("body", b"") for each in rest), content_type or TEXT)
 
 
 def _deferred(reactor: Any, future: Future[T]) -> Deferred[T]:

@@ -30,7 +30,7 @@ from cluster.gateway.mcp.asgi import Application, Bridge
 from cluster.gateway.parsing.json_body import check_json_limits
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.run_request import program_of, read_request
-from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, encode_reply
+from cluster.gateway.problems import JSON, HttpProblem, Reply, encode_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.interfaces import Interface
@@ -61,7 +61,7 @@ class Mcp(Interface[RouteContext]):
         self.body_paths = {PATH: Access.spend}
         # The protocol asks for this check of every request; the gateway's own leaves some to browsers.
         self._origins = Origins(context.settings.cors_origins, lambda: context.access.needed)
-        self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
+        self._files = FileRoutes(context)
         self._bridge: Bridge | None = None
         self._calls = 0
         self._drained: Deferred[None] | None = None
@@ -113,14 +113,13 @@ class Mcp(Interface[RouteContext]):
         }
         self._calls += 1
         try:
-            response = await self._bridge.answer(scope, body)
+            return await self._bridge.answer(scope, body)
         finally:
             self._calls -= 1
             if not self._calls and self._drained is not None:
                 drained = self._drained
                 self._drained = None
                 self._context.node.clock.callLater(0, drained.callback, None)  # after the response
-        return Reply(response.status, response.body, response.headers.get("content-type", TEXT))
 
     @asynccontextmanager
     async def _application(self) -> AsyncIterator[Application]:

@@ -7,7 +7,7 @@ import logging
 import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any, Protocol, cast
 
 import msgspec
 from mcp.server.lowlevel import Server
@@ -41,15 +41,11 @@ from cluster.gateway.mcp.returned_files import select_images
 from cluster.gateway.mcp.selection import drop_unselected
 from cluster.gateway.mcp.tools import (
     ENVIRONMENT,
-    ENVIRONMENT_DESCRIPTION,
-    ENVIRONMENT_TITLE,
     INSTRUCTIONS,
     PROJECT,
-    PROJECT_DESCRIPTION,
-    PROJECT_TITLE,
     RUN_TOOLS,
     Nothing,
-    RunTool,
+    ToolSpec,
     schema_of,
 )
 from cluster.gateway.mcp.traces import format_trace
@@ -102,24 +98,24 @@ class Folder(Protocol):
 
 def server_of(cluster: Cluster, folder: Folder | None = None) -> Server[Any]:
     tools = {tool.name: tool for tool in RUN_TOOLS}
-    listed = ListToolsResult(tools=[*map(_described, RUN_TOOLS), _ENVIRONMENT])
+    listed = ListToolsResult(tools=[*map(_described, (*RUN_TOOLS, ENVIRONMENT))])
     if folder is not None:
-        listed.tools.append(_describe_project_tool(folder))
+        listed.tools.append(_described(PROJECT, str(folder.path)))
 
     async def list_tools(_context: Any, _params: PaginatedRequestParams | None) -> ListToolsResult:
         return listed
 
     async def call_tool(context: Any, params: CallToolRequestParams) -> CallToolResult:
         try:
-            if params.name == ENVIRONMENT:
+            if params.name == ENVIRONMENT.name:
                 read(params.arguments, Nothing)
                 return _on_response(format_environment(await cluster.runtimes()))
-            if params.name == PROJECT and folder is not None:
+            if params.name == PROJECT.name and folder is not None:
                 return _on_response(await folder.test_project(read(params.arguments, TestProject)))
             if (tool := tools.get(params.name)) is None:
                 known = ", ".join(each.name for each in listed.tools)
                 raise MCPError(INVALID_PARAMS, f"There is no tool `{params.name[:80]}`, only {known}.")
-            arguments = read(params.arguments, tool.arguments)
+            arguments = cast("RunJava | RunJUnit", read(params.arguments, tool.arguments))
             request = arguments.request()
             if arguments.jars:
                 request = msgspec.structs.replace(request, jars=await _find_jars(arguments.jars, folder))
@@ -225,33 +221,12 @@ _HARMLESS = ToolAnnotations(read_only_hint=True, open_world_hint=False)
 """Programs run in a sandbox that reaches nothing and is thrown away."""
 
 
-def _described(tool: RunTool) -> Tool:
+def _described(tool: ToolSpec, ending: str = "") -> Tool:
     return Tool(
         name=tool.name,
         title=tool.title,
-        description=tool.description,
+        description=tool.description + ending,
         input_schema=schema_of(tool.arguments),
         output_schema=schema_of(tool.answer),
         annotations=_HARMLESS,
     )
-
-
-def _describe_project_tool(folder: Folder) -> Tool:
-    return Tool(
-        name=PROJECT,
-        title=PROJECT_TITLE,
-        description=f"{PROJECT_DESCRIPTION}{folder.path}",
-        input_schema=schema_of(TestProject),
-        output_schema=schema_of(ProjectAnswer),
-        annotations=_HARMLESS,
-    )
-
-
-_ENVIRONMENT = Tool(
-    name=ENVIRONMENT,
-    title=ENVIRONMENT_TITLE,
-    description=ENVIRONMENT_DESCRIPTION,
-    input_schema=schema_of(Nothing),
-    output_schema=schema_of(Environment),
-    annotations=_HARMLESS,
-)

@@ -9,8 +9,9 @@ import attrs
 import msgspec
 
 from cluster.api.schemas import Asked
-from cluster.gateway.mcp.answers import Answer, JUnitAnswer
-from cluster.gateway.mcp.arguments import RunJava, RunJUnit
+from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer
+from cluster.gateway.mcp.arguments import RunJava, RunJUnit, TestProject
+from cluster.gateway.mcp.project_results import ProjectAnswer
 
 INSTRUCTIONS = (
     "Compiles and runs Java in a sandbox without network. Run what you wrote before you present it: "
@@ -24,8 +25,8 @@ class Nothing(Asked, frozen=True):
 
 
 @attrs.frozen
-class RunTool:
-    """A tool that runs something.
+class ToolSpec:
+    """A tool.
 
     Attributes:
         arguments: the type that its arguments are decoded to.
@@ -35,12 +36,12 @@ class RunTool:
     name: str
     title: str
     description: str
-    arguments: type[RunJava] | type[RunJUnit]
-    answer: type[Answer | JUnitAnswer]
+    arguments: type[Asked]
+    answer: type[msgspec.Struct]
 
 
 RUN_TOOLS = (
-    RunTool(
+    ToolSpec(
         "run_java",
         "Run Java",
         "Compile and run a Java program, and return what it prints or why it fails. Give one file in "
@@ -51,7 +52,7 @@ RUN_TOOLS = (
         RunJava,
         Answer,
     ),
-    RunTool(
+    ToolSpec(
         "run_junit",
         "Run Java unit tests",
         "Compile a Java program and its JUnit 5 or JUnit 4 tests, run the tests, and return which fail, with "
@@ -61,19 +62,23 @@ RUN_TOOLS = (
     ),
 )
 
-PROJECT = "test_project"
-PROJECT_TITLE = "Test a Java project"
-PROJECT_DESCRIPTION = (
+PROJECT = ToolSpec(
+    "test_project",
+    "Test a Java project",
     "Compile a Maven, Gradle, IDE or plain project from its files on disk, with its dependencies, and run "
     "its tests in the sandbox. Return compile errors and failed tests with their lines. It changes no file. "
-    "It reads only this folder: "
+    "It reads only this folder: ",
+    TestProject,
+    ProjectAnswer,
 )
 
-ENVIRONMENT = "java_environment"
-ENVIRONMENT_TITLE = "Java versions and libraries"
-ENVIRONMENT_DESCRIPTION = (
+ENVIRONMENT = ToolSpec(
+    "java_environment",
+    "Java versions and libraries",
     "List the JDK versions and libraries that `run_java` and `run_junit` have, and how long and with how "
-    "much memory programs may run. Needed only before you ask for a version, a library or a higher limit."
+    "much memory programs may run. Needed only before you ask for a version, a library or a higher limit.",
+    Nothing,
+    Environment,
 )
 
 

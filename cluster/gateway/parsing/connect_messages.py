@@ -20,7 +20,7 @@ from cluster.api.interactive import (
     WindowEvents,
 )
 from cluster.gateway.parsing.json_body import parse_json
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.problems import BadRequest, HttpProblem, invalid
 from cluster.wire.windows import Display
 
 _TYPES = '"start", "input", "end_input", "cancel", "stop", "frame_ack" or "window_events"'
@@ -83,4 +83,4 @@ def _decode(message: bytes) -> ClientMessage:
             raise invalid("$.type", f"must be {_TYPES}") from error
         raise invalid(path, "is no token" if path == "$.token" else text[:200]) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, f"the message is not JSON: {str(error)[:200]}") from error
+        raise BadRequest(f"the message is not JSON: {str(error)[:200]}") from error

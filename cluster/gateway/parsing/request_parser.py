@@ -21,7 +21,7 @@ from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.protection_request import check_grading_job
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.problems import BadRequest, HttpProblem, invalid
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
 from cluster.limits import TENANT_MAX, Limits
 from cluster.wire.jobs import Program
@@ -161,8 +161,7 @@ def key_of(request: Request) -> str:
     """Return the `Idempotency-Key`, or an empty text."""
     key = request.getHeader("Idempotency-Key")
     if key is not None and not (1 <= len(key) <= KEY_CHARACTERS_MAX and key.isascii() and key.isprintable()):
-        raise HttpProblem(
-            HTTPStatus.BAD_REQUEST,
+        raise BadRequest(
             f"Idempotency-Key must be 1 to {KEY_CHARACTERS_MAX} printable ASCII characters",
         )
     return key or ""

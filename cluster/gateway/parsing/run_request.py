@@ -32,14 +32,13 @@ from cluster.api.schemas import (
 from cluster.core.jobs.gateway.library_detector import detect_unit_tests
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.parsing.data_files import total_disk_usage
-from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.parsing.java_request import options_of
 from cluster.gateway.parsing.json_body import MEMBERS_MAX, parse_json
 from cluster.gateway.parsing.program_files import from_base64, program_files, resolve_copies
 from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_text
 from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, UploadTarget, source_bytes, tests_of
-from cluster.gateway.problems import JSON, HttpProblem, invalid
+from cluster.gateway.problems import JSON, BadRequest, HttpProblem, invalid
 from cluster.limits import FRAME_MAX, MIB, Limits, written
 from cluster.wire.jobs import Program, ReturnFiles, Sharing, Upload
 from cluster.wire.traces import TracedLine, Tracing
@@ -52,6 +51,9 @@ _WITH_COPIES_MAX = FRAME_MAX - 6 * MIB
 """Bytes of a program whose copies make it larger than its request. It must still fit a frame."""
 
 _NAME = re.compile(JAR_NAME)
+
+WALL_PER_CPU = 2.0
+"""Wall-clock seconds for each CPU second, which leaves a program on a busy host time to use them."""
 
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
@@ -95,7 +97,7 @@ def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
         ) from error
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         decode_text(body)  # raises a more specific error if it is not UTF-8
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
+        raise BadRequest(explain_syntax_error(body, error)) from error
 
 
 def _unsupported_type(kind: str) -> str:
@@ -284,3 +286,10 @@ def _refuse_grading(request: RunRequest) -> None:
     tests = request.unit_tests
     if isinstance(tests, UnitTestsAsked) and tests.variants is not UNSET:
         raise invalid("$.unit_tests.variants", "a trace has one run: leave out one of the two")
+
+
+def default_wall_s(cpu_s: float, default: Limits, maximum: Limits) -> float:
+    """Return the wall-clock limit of a request that sets only a CPU time limit."""
+    if cpu_s <= default.cpu_s:
+        return default.wall_s
+    return min(max(default.wall_s, WALL_PER_CPU * cpu_s), maximum.wall_s)

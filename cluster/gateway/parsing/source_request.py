@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from cluster.gateway.parsing.headers import media_type
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import BadRequest, HttpProblem
 from cluster.limits import Limits
 from cluster.text_files import NotText, text_of
 from cluster.wire.jobs import Program, Source
@@ -17,10 +19,6 @@ FORMS = frozenset({"application/x-www-form-urlencoded", "multipart/form-data"})
 """Content types that `curl -d` and `curl -F` send by default."""
 
 
-_BAD_REQUEST = 400
-_TOO_LARGE = 413
-
-
 def read_source(
     body: bytes, content_type: str | None, content_encoding: str | None, source_bytes: int, limits: Limits
 ) -> Program:
@@ -30,21 +28,23 @@ def read_source(
         HttpProblem: 413 past `source_bytes`; 400 for another type, charset or encoding, or an empty body.
     """
     if len(body) > source_bytes:
-        raise HttpProblem(_TOO_LARGE, f"the body is larger than {source_bytes} bytes")
+        raise HttpProblem(
+            HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"the body is larger than {source_bytes} bytes"
+        )
     kind, charset = media_type(content_type)
     if kind.lower() != CONTENT_TYPE:
-        raise HttpProblem(_BAD_REQUEST, _unsupported_type(kind))
+        raise BadRequest(_unsupported_type(kind))
     if charset.lower() not in CHARSETS:
-        raise HttpProblem(_BAD_REQUEST, f'charset "{charset}" is not supported: send the source as utf-8')
+        raise BadRequest(f'charset "{charset}" is not supported: send the source as utf-8')
     if content_encoding not in {None, "", "identity"}:
-        raise HttpProblem(
-            _BAD_REQUEST, f'Content-Encoding "{content_encoding}" is not supported: send the source as it is'
-        )
+        raise BadRequest(f'Content-Encoding "{content_encoding}" is not supported: send the source as it is')
     text = decode_text(body)
     if not text.strip():
-        raise HttpProblem(_BAD_REQUEST, "the body is empty: send Java source")
+        raise BadRequest("the body is empty: send Java source")
     if len(text.encode()) > source_bytes:  # UTF-16 may be shorter
-        raise HttpProblem(_TOO_LARGE, f"the source is larger than {source_bytes} bytes in UTF-8")
+        raise HttpProblem(
+            HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"the source is larger than {source_bytes} bytes in UTF-8"
+        )
     return Program(sources=(Source("", text),), limits=limits)
 
 
@@ -57,7 +57,7 @@ def decode_text(body: bytes) -> str:
     try:
         return text_of(body)
     except NotText as error:
-        raise HttpProblem(_BAD_REQUEST, str(error)) from error
+        raise BadRequest(str(error)) from error
 
 
 def _unsupported_type(kind: str) -> str:

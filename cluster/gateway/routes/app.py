@@ -36,7 +36,7 @@ from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.context import NodeContext
 from cluster.gateway.logs import FOLLOWERS_MAX, LINES_DEFAULT, LINES_MAX, LogStream, PublicLogs, beginning
 from cluster.gateway.parsing.ignored_input import IGNORED_HEADER, ignored_headers, report_unknown
-from cluster.gateway.problems import JSON, TEXT, HttpProblem, Reply, problem_of, problem_reply
+from cluster.gateway.problems import JSON, TEXT, BadRequest, HttpProblem, Reply, problem_of, problem_reply
 from cluster.gateway.routes import cluster_info, drain
 from cluster.gateway.routes.endpoint import begin, begin_stream, within_quota
 from cluster.gateway.routes.openapi_parts import FLAG, PLAIN, describe_response, up_to
@@ -115,7 +115,7 @@ class NodeSite:
             return Reply(HTTPStatus.OK, cluster_info.as_text(view))
         if form == "json":
             return Reply(HTTPStatus.OK, cluster_info.as_json(view, self.store_status()), JSON)
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, f"format={form}: must be json or text")
+        raise BadRequest(f"format={form}: must be json or text")
 
     @route("GET", "/logs/summary", "summaryLog", to=PROGRAMS, **_LOG)
     async def summary_log(self, request: Request) -> Reply | None:
@@ -230,9 +230,7 @@ class NodeSite:
 
     async def peer_log(self, node: int, _kind: Level, _lines: int, _request: Request) -> Reply:
         """Refuse to return another node's log: only a gateway fetches it."""
-        raise HttpProblem(
-            HTTPStatus.BAD_REQUEST, f"node={node}: this node shows only its own log: ask a gateway"
-        )
+        raise BadRequest(f"node={node}: this node shows only its own log: ask a gateway")
 
     async def _log_reply(self, request: Request, kind: Level) -> Reply | None:
         self.guard(request)
@@ -242,9 +240,7 @@ class NodeSite:
         node = integer(request, b"node", me, NODE_MAX)
         if node != me:
             if follow:
-                raise HttpProblem(
-                    HTTPStatus.BAD_REQUEST, "follow=1 works only for the answering node: leave out node="
-                )
+                raise BadRequest("follow=1 works only for the answering node: leave out node=")
             return await self.peer_log(node, kind, lines, request)
         logs = PublicLogs(self._context.logs, names_jobs=self.has_credential(request))
         if not follow or request.method == b"HEAD":

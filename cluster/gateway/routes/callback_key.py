@@ -13,7 +13,6 @@ from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.route import route
-from cluster.gateway.server.requests import caller_of
 
 CALLBACK_KEY = "/v1/callback-key"
 
@@ -35,20 +34,18 @@ class CallbackKeyRoute:
     """The endpoint."""
 
     def __init__(self, context: RouteContext) -> None:
-        self._access = context.access
+        self._context = context
         self._signer = context.callbacks.signer
-        self._signer.digests_of = self._access.digests_of
-        self._enabled = bool(context.settings.compat.callback_allow)
+        self._signer.digests_of = context.access.digests_of
 
     @route("GET", CALLBACK_KEY, "getCallbackKey", _KEY, errors=(404, 429))
     async def get(self, request: Request) -> Reply:
         """Return the key that verifies the Standard Webhooks signatures of the tenant's callbacks."""
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
-        if not self._enabled:
+        caller = self._context.reader(request)
+        if not self._context.settings.compat.callback_allow:
             text = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
             raise HttpProblem(HTTPStatus.NOT_FOUND, text)
-        if not self._access.has_tenants:
+        if not self._context.access.has_tenants:
             text = (
                 "without `gateway.tokens_file`, the key in `gateway.compat.callback_key_file` signs callbacks"
             )

@@ -18,8 +18,7 @@ from cluster.api.job_store import JobStoreStatus
 from cluster.config import GatewaySettings
 from cluster.core.shared.sizes import result_bytes
 from cluster.gateway.auth.access import Access
-from cluster.gateway.auth.token_headers import authorization_of
-from cluster.gateway.auth.tokens import Caller, Header, show_tenant
+from cluster.gateway.auth.tokens import Caller, Header, authorization_of, show_tenant
 from cluster.gateway.callbacks.delivery import Callbacks
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext
@@ -45,8 +44,8 @@ _encode = msgspec.json.Encoder().encode
 
 
 @attrs.frozen
-class GatewayContext:
-    """The components that only a gateway has.
+class RouteContext:
+    """A gateway's components, with those that every `node` has.
 
     Attributes:
         limits, limits_max: the default limits of a program, and the maximums that a request may ask for.
@@ -68,14 +67,8 @@ class GatewayContext:
     store_status: Callable[[], JobStoreStatus | None] = attrs.field(default=lambda: None, kw_only=True)
     report_fault: Callable[[Cause, str], None] = attrs.field(kw_only=True)
     state_directory: Path | None = attrs.field(default=None, kw_only=True)
-
-
-@attrs.frozen
-class RouteContext(GatewayContext):
-    """A gateway's components together with its node's."""
-
-    node: NodeContext
-    stats: RollingStats
+    node: NodeContext = attrs.field(kw_only=True)
+    stats: RollingStats = attrs.field(factory=RollingStats, kw_only=True)
 
     def find_node(self, node: int) -> NodeView:
         """Return another node, to which a request is to be forwarded.
@@ -161,6 +154,12 @@ class RouteContext(GatewayContext):
     def caller(self, request: Request) -> Caller:
         """`caller_of` for an optional API."""
         return caller_of(request, self.access, self.authorization)
+
+    def reader(self, request: Request) -> Caller:
+        """Return who asks for a job, a file or a log, and count the request towards that rate."""
+        caller = caller_of(request, self.access)
+        self.access.read(caller)
+        return caller
 
     def sender(self, request: Request) -> Caller:
         """`sender_of` for an optional API: the request counts towards the rate before it is parsed."""

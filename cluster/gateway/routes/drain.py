@@ -21,7 +21,7 @@ from cluster.errors import StorageError, Unavailable
 from cluster.gateway.auth.audience import OPERATORS
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.context import NodeContext
-from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
+from cluster.gateway.problems import JSON, BadRequest, HttpProblem, Reply, line_reply
 from cluster.gateway.routes.endpoint import within_quota
 from cluster.gateway.routes.openapi_parts import FLAG, describe_problem, describe_response
 from cluster.gateway.routes.query_parameters import integer
@@ -52,8 +52,8 @@ _STATE |= describe_problem(409, "The node is a gateway, too old, or the last wit
 _DRAIN = {"response": _STATE, "to": OPERATORS, "errors": (400, 404, 502, 503)}
 
 
-class DrainRoutes:
-    """The endpoints of one node. With `peers`, as on a gateway, it forwards requests for other nodes."""
+class OperatorRoutes:
+    """Endpoints for operators. With `peers`, as on a gateway, requests for other nodes are forwarded."""
 
     def __init__(
         self, context: NodeContext, holder: Callable[[Request], str], peers: PeerClient | None
@@ -62,6 +62,17 @@ class DrainRoutes:
         self._holder = holder
         self._peers = peers
         self._forwards = Quota(FORWARDS_MAX)
+
+    async def _forward(self, request: Request, peers: PeerClient, node: NodeView, target: str) -> Reply:
+        """Return the response of the node, which checks the signature. HEAD is signed and sent as GET."""
+        method = "GET" if request.method == b"HEAD" else request.method.decode()
+        with within_quota(self._forwards, self._holder(request), "requests for other nodes"):
+            reply = await peers.forward(node, method, target, request.getHeader("Authorization"))
+        return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
+
+
+class DrainRoutes(OperatorRoutes):
+    """The endpoints of one node."""
 
     @route("GET", DRAIN, "getDrain", **_DRAIN)
     async def show(self, request: Request, node: str) -> Reply:
@@ -92,8 +103,12 @@ class DrainRoutes:
         force = bool(integer(request, b"force", 0, 1))
         target = build_drain_target(known.id, force=force)
         if known.id != view.me:
-            with within_quota(self._forwards, self._holder(request), "requests for other nodes"):
-                return await self._forward(known, method, target, authorization)
+            if self._peers is None:
+                raise BadRequest(f"this is not node {known.id}: ask that node, or a gateway")
+            if not known.http:
+                text = f"node {known.id} has no HTTP port: give it one in its node.yml, or stop it instead"
+                raise HttpProblem(HTTPStatus.CONFLICT, text)
+            return await self._forward(request, self._peers, known, target)
         self._context.require_operator(authorization, method, target)
         if method == "PUT" and not force and _is_last_with_slots(view.health, view.me):
             raise HttpProblem(HTTPStatus.CONFLICT, _LAST.format(node=view.me))
@@ -103,16 +118,6 @@ class DrainRoutes:
             except StorageError as error:
                 raise Unavailable(f"{error}: free disk space, or stop the node instead") from error
         return line_reply(self._describe())
-
-    async def _forward(self, node: NodeView, method: str, target: str, authorization: str | None) -> Reply:
-        if self._peers is None:
-            text = f"this is not node {node.id}: ask that node, or a gateway"
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
-        if not node.http:
-            text = f"node {node.id} has no HTTP port: give it one in its node.yml, or stop it instead"
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
-        reply = await self._peers.forward(node, method, target, authorization)
-        return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
 
     def _describe(self) -> DrainState:
         view = self._context.view()

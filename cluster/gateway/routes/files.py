@@ -20,23 +20,30 @@ from twisted.web.server import Request
 
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import STDIN_MAX, DeletedFiles, FileInfo, UploadUsage
-from cluster.config import GatewaySettings
 from cluster.config.tokens import OWNER
 from cluster.core.shared.sizes import program_bytes
-from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS
-from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
+from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.parsing.data_files import disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
-from cluster.gateway.problems import BodyChunks, HttpProblem, Reply, invalid, line_reply, not_uploaded
+from cluster.gateway.problems import (
+    BadRequest,
+    BodyChunks,
+    HttpProblem,
+    Reply,
+    invalid,
+    line_reply,
+    not_uploaded,
+)
+from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.jars import JarValidator
 from cluster.gateway.routes.openapi_parts import BYTES, describe_body, describe_response
 from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of, caller_of, sender_of
 from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
-from cluster.limits import FRAME_MAX, INPUT_MAX, MIB, Limits
+from cluster.limits import FRAME_MAX, INPUT_MAX, MIB
 from cluster.wire.features import has_large_input
 from cluster.wire.jobs import DataFile, Helper, Program, Upload
 
@@ -66,14 +73,15 @@ _ALL_DELETED = describe_response("The files are deleted.", DeletedFiles)
 class FileRoutes:
     """The upload endpoints, and the resolution of the uploads that programs reference."""
 
-    def __init__(self, jobs: Jobs, access: Access, limits_max: Limits, settings: GatewaySettings) -> None:
-        """Store files in the database of `jobs`; inlined files count towards `request_bytes`."""
-        self._request_bytes = settings.request_bytes
+    def __init__(self, context: RouteContext) -> None:
+        """Inlined files count towards `gateway.request_bytes`."""
+        self._request_bytes = context.settings.request_bytes
         self._reading = DeferredLock()
         """One file is read at a time, so that many requests don't fill the memory."""
-        self._jobs = jobs
-        self._access = access
-        self._limits_max = limits_max
+        self._jobs = context.jobs
+        self._access = context.access
+        self._reader = context.reader
+        self._limits_max = context.limits_max
         self._jars = JarValidator(self._read)
 
     @route("PUT", FILE, "putFile", _STORED, _CONTENT, to=PROGRAMS, errors=(400, 409, 413, 415, 429, 503))
@@ -86,7 +94,7 @@ class FileRoutes:
         name = sha256.lower()
         if not _HASH.fullmatch(name):
             text = f"{quoted(sha256)}: write the file's SHA-256 in hexadecimal, as `sha256sum` prints it"
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+            raise BadRequest(text)
         if (encoding := request.getHeader("Content-Encoding")) not in {None, "", "identity"}:
             text = f"Content-Encoding {encoding[:80]} is not supported"
             raise HttpProblem(HTTPStatus.UNSUPPORTED_MEDIA_TYPE, text)
@@ -110,8 +118,7 @@ class FileRoutes:
     @route("GET", FILE, "getFile", describe_response("The file.", BYTES), to=PROGRAMS, errors=(404, 429, 503))
     async def get(self, request: Request, sha256: str) -> Reply:
         """Return an uploaded file; with `HEAD`, only whether it exists."""
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
+        caller = self._reader(request)
         name = sha256.lower()
         now = self._jobs.now()
 
@@ -135,13 +142,13 @@ class FileRoutes:
     @route("GET", FILES, "getUploadUsage", _USAGE, to=PROGRAMS, errors=(429, 503))
     async def usage(self, request: Request) -> Reply:
         """Show how much of your quota for uploads is used."""
-        tenant = self._authorize(request)
+        tenant = self._reader(request).name or ""
         return line_reply(UploadUsage(*await self._look_up(lambda database: database.measure_files(tenant))))
 
     @route("DELETE", FILE, "deleteFile", _DELETED, to=PROGRAMS, errors=(404, 409, 429, 503))
     async def delete(self, request: Request, sha256: str) -> Reply:
         """Delete an uploaded file, unless an unfinished job needs it."""
-        tenant = self._authorize(request)
+        tenant = self._reader(request).name or ""
         name = sha256.lower()
         found = await self._delete(tenant, [name]) if _HASH.fullmatch(name) else {}
         if name not in found:
@@ -154,7 +161,7 @@ class FileRoutes:
     @route("DELETE", FILES, "deleteFiles", _ALL_DELETED, errors=(429, 503))
     async def delete_unused(self, request: Request) -> Reply:
         """Delete all your uploads that no unfinished job needs."""
-        tenant = self._authorize(request)
+        tenant = self._reader(request).name or ""
         hashes = await self._look_up(
             lambda database: list(
                 {name for each in _list_holders(tenant) for name in database.list_files(each)}
@@ -165,11 +172,6 @@ class FileRoutes:
             found = await self._delete(tenant, hashes[start : start + DELETE_BATCH])
             sizes += [size for size in found.values() if size is not None]
         return line_reply(DeletedFiles(len(sizes), sum(sizes)))
-
-    def _authorize(self, request: Request) -> str:
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
-        return caller.name or ""
 
     def _delete(self, tenant: str, hashes: Sequence[str]) -> Deferred[Mapping[str, int | None]]:
         in_use = frozenset(name for name in hashes if name in self._jobs.requests.uploads_in_use)

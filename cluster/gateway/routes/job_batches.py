@@ -35,7 +35,7 @@ from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
 from cluster.gateway.parsing.json_body import split_batch
 from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_document, problem_of
+from cluster.gateway.problems import BadRequest, HttpProblem, Reply, line_reply, problem_document, problem_of
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response, up_to
 from cluster.gateway.routes.query_parameters import argument, integer
@@ -93,7 +93,7 @@ class ManyJobRoutes:
         self._read = read
         self._complete = complete
         self._access = context.access
-        self._offload = context.offload
+        self._context = context
 
     # --- batches --------------------------------------------------------------------------------------
 
@@ -101,8 +101,8 @@ class ManyJobRoutes:
         """Accept the programs of a list; each has a response of its own, in the same order."""
         if request.getHeader("Idempotency-Key") is not None:
             text = "Idempotency-Key: give each program of the list its own `idempotency_key`"
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
-        programs = await self._offload(request, len(body), lambda: _programs(body))
+            raise BadRequest(text)
+        programs = await self._context.offload(request, len(body), lambda: _programs(body))
         responses: list[BatchAnswer | None] = []
         new: list[NewJob] = []
         for number, program in enumerate(programs):
@@ -138,7 +138,7 @@ class ManyJobRoutes:
         """Delete all your jobs with a label, and cancel pending ones."""
         wanted = self._wanted(request)
         if wanted.label is None:
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, "label=: say which jobs are to be deleted")
+            raise BadRequest("label=: say which jobs are to be deleted")
         return line_reply(DeletedJobs(await self._many.delete(wanted)))
 
     def _wanted(self, request: Request, *others: str) -> JobFilter:
@@ -147,15 +147,14 @@ class ManyJobRoutes:
         Raises:
             HttpProblem: 400 for a wrong parameter.
         """
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
+        caller = self._context.reader(request)
         _check_names(request, *_CHOICE, *others)
         label = argument(request, b"label")
         if label is not None and not (
             label and len(label) <= LABEL_CHARACTERS_MAX and re.match(LABEL, label)
         ):
             text = f"label=: 1 to {LABEL_CHARACTERS_MAX} characters, none of them a control character"
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+            raise BadRequest(text)
         return JobFilter(
             None if caller.name == OWNER else caller.name or "",
             label,
@@ -169,7 +168,7 @@ def _programs(body: bytes) -> Sequence[msgspec.Raw]:
     try:
         return split_batch(body)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, explain_syntax_error(body, error)) from error
+        raise BadRequest(explain_syntax_error(body, error)) from error
 
 
 def _batch_entry(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
@@ -213,7 +212,7 @@ def _check_names(request: Request, *known: str) -> None:
         if text not in known:
             near = get_close_matches(text[:40], known, 1)
             hint = f"write `{near[0]}`" if near else f"there are {', '.join(known)}"
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{text[:40]}=: there is no such parameter: {hint}")
+            raise BadRequest(f"{text[:40]}=: there is no such parameter: {hint}")
 
 
 def _verdicts(request: Request) -> frozenset[str] | None:
@@ -224,7 +223,7 @@ def _verdicts(request: Request) -> frozenset[str] | None:
             continue
         if text not in known:
             words = ", ".join(sorted(known))
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: must be one of {words}")
+            raise BadRequest(f"{name.decode()}={text[:40]}: must be one of {words}")
         wanted = known[text] if wanted is None else wanted & known[text]
     return wanted
 
@@ -236,7 +235,7 @@ def _moment(request: Request, name: bytes, default: float) -> float:
         return msgspec.convert(text, _Moment).timestamp()
     except (msgspec.ValidationError, ValueError, OverflowError) as error:
         example = "write a time and its zone, such as 2026-01-31T08:00:00Z (%2B for the `+` of another zone)"
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: {example}") from error
+        raise BadRequest(f"{name.decode()}={text[:40]}: {example}") from error
 
 
 def _cursor(mark: Cursor) -> str:
@@ -246,6 +245,6 @@ def _cursor(mark: Cursor) -> str:
 def _mark_of(cursor: str) -> Cursor:
     if re.fullmatch(CURSOR, cursor) is None:
         text = f"after={cursor[:40]}: take it from `next` of the page before"
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, text)
+        raise BadRequest(text)
     created, seq = _MARK.unpack(base64.urlsafe_b64decode(f"{cursor}=="))
     return created, seq

@@ -11,13 +11,12 @@ from cluster.api.job_log import JobQuery
 from cluster.api.operators import is_operator_scheme
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.audience import OPERATORS_OR_TOKENS
-from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.problems import BadRequest, HttpProblem, Reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import within_quota
 from cluster.gateway.routes.openapi_parts import PLAIN, describe_response, up_to
 from cluster.gateway.routes.query_parameters import NODE_MAX, argument, integer
 from cluster.gateway.routes.route import route
-from cluster.gateway.server.requests import caller_of
 from cluster.ids import Role
 
 SEARCHES_MAX = 16
@@ -48,11 +47,10 @@ class JobLogRoute:
         caller = None
         if not is_operator_scheme(authorization):
             context.access.require(authorization)
-            caller = caller_of(request, context.access)
-            context.access.read(caller)
+            caller = context.reader(request)
         wanted = argument(request, b"id")
         if not wanted:
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, "id=: name a job's id, a request id or a trace id")
+            raise BadRequest("id=: name a job's id, a request id or a trace id")
         me = context.node.view().me
         node = integer(request, b"node", me, NODE_MAX)
         target = job_log.build_target(wanted, node)

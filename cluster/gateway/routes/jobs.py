@@ -27,7 +27,15 @@ from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Uns
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
-from cluster.gateway.problems import JSON, BodyChunks, HttpProblem, Reply, line_reply, store_unavailable
+from cluster.gateway.problems import (
+    JSON,
+    BadRequest,
+    BodyChunks,
+    HttpProblem,
+    Reply,
+    line_reply,
+    store_unavailable,
+)
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import begin_stream, within_quota
 from cluster.gateway.routes.job_batches import JOBS, Complete, ManyJobRoutes
@@ -36,7 +44,6 @@ from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
 from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.body_stream import with_runs
-from cluster.gateway.server.requests import caller_of
 from cluster.limits import MIB
 from cluster.wire.jobs import JobResult, Verdict
 
@@ -117,12 +124,9 @@ class JobRoutes:
         self._reader = reader
         self._complete = complete
         self._many = ManyJobRoutes(context, reader.read_batched, complete)
-        self._access = context.access
+        self._context = context
         self._view = context.node.view
         self._clock = context.node.clock
-        self._responded = context.node.observer.responded
-        self._holder = context.holder
-        self._store_status = context.store_status
         self._streams = Quota(STREAMS_MAX)
         self._waits = Quota(max(2, context.settings.connections_max // 2))
         """Requests that wait for a job that exists already: nothing else bounds their number."""
@@ -204,7 +208,7 @@ class JobRoutes:
         known = await self._find(request, job)
         after = request.getHeader("Last-Event-ID") or "0"
         if not (after.isascii() and after.isdigit() and len(after) <= LAST_ID_DIGITS):
-            raise HttpProblem(HTTPStatus.BAD_REQUEST, "Last-Event-ID: must be the id of an event of this job")
+            raise BadRequest("Last-Event-ID: must be the id of an event of this job")
         if known.log.has_all(int(after)):  # a 204 stops a browser's EventSource from reconnecting
             return Reply(HTTPStatus.NO_CONTENT, headers=self._headers(known))
         if request.method == b"HEAD":
@@ -213,11 +217,11 @@ class JobRoutes:
         return None
 
     async def _stream(self, request: Request, endpoint: str, known: StoredJob, after: int) -> None:
-        with within_quota(self._streams, self._holder(request), "streams of events"):
+        with within_quota(self._streams, self._context.holder(request), "streams of events"):
             begin_stream(request, EVENTS)
             for name, value in self._headers(known).items():
                 request.setHeader(name, value)
-            self._responded(endpoint, HTTPStatus.OK)
+            self._context.node.observer.responded(endpoint, HTTPStatus.OK)
             stream = EventStream(
                 request,
                 known.log,
@@ -250,12 +254,15 @@ class JobRoutes:
             try:
                 await job.wait().addTimeout(STORE_CHECK_S, self._clock)
             except DeferredTimeout:
-                if (store := self._store_status()) is not None and store.shared and not store.ok:
+                if (store := self._context.store_status()) is not None and store.shared and not store.ok:
                     raise store_unavailable(store.error, RETRY_DISK_S) from None
 
     def _waiting(self, request: Request) -> AbstractContextManager[None]:
         return within_quota(
-            self._waits, self._holder(request), "requests that wait for jobs", "gateway.connections_max"
+            self._waits,
+            self._context.holder(request),
+            "requests that wait for jobs",
+            "gateway.connections_max",
         )
 
     async def _find(self, request: Request, job: str) -> StoredJob:
@@ -263,10 +270,9 @@ class JobRoutes:
 
         Each look-up counts towards a separate rate, as the job may be large.
         """
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
+        caller = self._context.reader(request)
         known = await self._jobs.get(job) if len(job) == ID_DIGITS else None
-        if known is None or self._access.hides(known.tenant, caller):
+        if known is None or self._context.access.hides(known.tenant, caller):
             raise HttpProblem(
                 HTTPStatus.NOT_FOUND,
                 "there is no such job; ended jobs are deleted after a time (`gateway.jobs_s`)",

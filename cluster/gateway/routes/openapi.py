@@ -19,7 +19,7 @@ from cluster.api.comparisons import ICPC, SWITCHES, TOLERANCES
 from cluster.api.schemas import SOURCE_ENDING, BatchedJob, JobAsked, RunRequest
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
-from cluster.gateway.auth.token_headers import OTHER_HEADERS
+from cluster.gateway.auth.tokens import OTHER_HEADERS
 from cluster.gateway.parsing.compare_request import NOT_WITH_STANDARD
 from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, NOT_FOR_UNIT_TESTS
 from cluster.gateway.problems import JSON, Reply, encode_line

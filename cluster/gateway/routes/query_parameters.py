@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from http import HTTPStatus
 
 from werkzeug.datastructures import MIMEAccept
 from werkzeug.http import parse_accept_header
@@ -11,7 +10,7 @@ from werkzeug.http import parse_accept_header
 from twisted.web.server import Request
 
 from cluster.gateway.parsing.headers import HEADER_CACHE_SIZE
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import BadRequest
 
 NODE_MAX = 2**31 - 1
 """The largest id of a node."""
@@ -39,7 +38,5 @@ def integer(request: Request, name: bytes, default: int, largest: int) -> int:
     if text is None:
         return default
     if not (text.isascii() and text.isdigit() and len(text) <= len(str(largest)) and int(text) <= largest):
-        raise HttpProblem(
-            HTTPStatus.BAD_REQUEST, f"{name.decode()}={text[:40]}: must be a whole number from 0 to {largest}"
-        )
+        raise BadRequest(f"{name.decode()}={text[:40]}: must be a whole number from 0 to {largest}")
     return int(text)

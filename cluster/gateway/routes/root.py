@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 from functools import lru_cache
-from http import HTTPStatus
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from werkzeug.exceptions import NotFound
@@ -17,7 +16,7 @@ from twisted.web.resource import IResource, Resource
 from twisted.web.server import Request
 from zope.interface import implementer
 
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import BadRequest
 
 if TYPE_CHECKING:
     from cluster.gateway.routes.app import NodeSite
@@ -58,7 +57,7 @@ class RootResource(Resource, Generic[S_co]):
             return self.site.failed(known, Failure(NotFound()))
         if not _is_clean(known):
             text = "the address or a header is malformed: not UTF-8, or no host"
-            return self.site.failed(known, Failure(HttpProblem(HTTPStatus.BAD_REQUEST, text)))
+            return self.site.failed(known, Failure(BadRequest(text)))
         return cast("int | bytes", self._klein.render(known))
 
 

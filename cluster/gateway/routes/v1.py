@@ -46,18 +46,15 @@ class Api:
 
     def __init__(self, context: RouteContext) -> None:
         self._context = context
-        access = context.access
-        settings = context.settings
-        maximum = context.limits_max
         self._reader = RequestParser(
-            access,
-            settings,
+            context.access,
+            context.settings,
             context.limits,
-            maximum,
+            context.limits_max,
             context.callbacks.refusal,
             context.offload,
         )
-        self._files = FileRoutes(context.jobs, access, maximum, settings)
+        self._files = FileRoutes(context)
         self._job_routes = JobRoutes(context, self._reader, self._files.complete)
         self._job_log = JobLogRoute(context)
         self._callback_key = CallbackKeyRoute(context)

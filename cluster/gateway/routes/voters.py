@@ -5,32 +5,21 @@ The leader itself checks the operator's signature. A gateway only forwards the r
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from http import HTTPStatus
-from typing import TYPE_CHECKING
-
-import attrs
 
 from twisted.web.server import Request
 
 from cluster.api.operators import is_operator_scheme
 from cluster.api.voters import VOTERS, VoterProgress, build_voters_target, parse_ids
 from cluster.core.consensus.voter_plan import VoterAction
-from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
 from cluster.gateway.auth.audience import OPERATORS
-from cluster.gateway.cluster_view import NodeView
-from cluster.gateway.context import NodeContext
-from cluster.gateway.problems import JSON, HttpProblem, Reply, line_reply
-from cluster.gateway.routes.drain import FORWARDS_MAX, SIGNED
-from cluster.gateway.routes.endpoint import within_quota
+from cluster.gateway.problems import BadRequest, HttpProblem, Reply, line_reply
+from cluster.gateway.routes.drain import SIGNED, OperatorRoutes
 from cluster.gateway.routes.openapi_parts import FLAG, describe_problem, describe_response
 from cluster.gateway.routes.query_parameters import argument, integer
 from cluster.gateway.routes.route import route
 from cluster.ids import NodeId
-
-if TYPE_CHECKING:  # only gateways load an HTTP client
-    from cluster.gateway.routes.peer_client import PeerClient
 
 _NO_OPERATOR = "only an operator may do this, and no token: use `javacluster voters`"
 
@@ -39,16 +28,8 @@ _STEP |= describe_problem(409, "The leader refuses the change.")
 _QUERY = {"ids": {"type": "string", "pattern": "^[0-9]+(,[0-9]+)*$"}, "prepare": FLAG}
 
 
-class VoterRoutes:
-    """The endpoint of one node. With `peers`, as on a gateway, it forwards requests to the leader."""
-
-    def __init__(
-        self, context: NodeContext, holder: Callable[[Request], str], peers: PeerClient | None
-    ) -> None:
-        self._context = context
-        self._holder = holder
-        self._peers = peers
-        self._forwards = Quota(FORWARDS_MAX)
+class VoterRoutes(OperatorRoutes):
+    """The endpoint of one node."""
 
     @route("PUT", VOTERS, "setVoters", _STEP, to=OPERATORS, errors=(400, 502, 503), query=_QUERY)
     async def respond(self, request: Request) -> Reply:
@@ -63,8 +44,12 @@ class VoterRoutes:
         if leader is None:
             raise Unavailable(f"no leader: {view.health.outage}")
         if leader.id != view.me:
-            with within_quota(self._forwards, self._holder(request), "requests for other nodes"):
-                return await self._forward(leader, target, authorization)
+            if self._peers is None:
+                raise Unavailable(f"this node does not lead: ask node {leader.id}, or a gateway")
+            if not leader.http:
+                text = f"leader {leader.id} has no HTTP port: give it one in `members`"
+                raise HttpProblem(HTTPStatus.CONFLICT, text)
+            return await self._forward(request, self._peers, leader, target)
         self._context.require_operator(authorization, "PUT", target)
         step = self._context.request_voters(ids)
         if step is None or view.voters is None:
@@ -72,15 +57,6 @@ class VoterRoutes:
         if step.action is VoterAction.REFUSE:
             raise HttpProblem(HTTPStatus.CONFLICT, step.description)
         return line_reply(VoterProgress(step.action is VoterAction.DONE, step.description, view.voters))
-
-    async def _forward(self, leader: NodeView, target: str, authorization: str | None) -> Reply:
-        if self._peers is None:
-            raise Unavailable(f"this node does not lead: ask node {leader.id}, or a gateway")
-        if not leader.http:
-            text = f"leader {leader.id} has no HTTP port: give it one in `members`"
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
-        reply = await self._peers.forward(leader, "PUT", target, authorization)
-        return attrs.evolve(reply, content_type=JSON) if reply.status == HTTPStatus.OK else reply
 
 
 def _read_ids(request: Request) -> frozenset[NodeId] | None:
@@ -91,5 +67,5 @@ def _read_ids(request: Request) -> frozenset[NodeId] | None:
         return None
     ids = None if is_preparation or text is None else parse_ids(text)
     if ids is None:
-        raise HttpProblem(HTTPStatus.BAD_REQUEST, "give either different ids, as in ids=1,2,4, or prepare=1")
+        raise BadRequest("give either different ids, as in ids=1,2,4, or prepare=1")
     return frozenset(map(NodeId, ids))

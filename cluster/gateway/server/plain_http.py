@@ -6,9 +6,8 @@ HTTPS and HTTP share one port, so that health checks and Prometheus need no cert
 from __future__ import annotations
 
 import ipaddress
-from http import HTTPStatus
 
-from cluster.gateway.problems import HttpProblem
+from cluster.gateway.problems import BadRequest
 
 TLS_HANDSHAKE = b"\x16"
 """The first byte of a TLS connection; no HTTP request begins with it."""
@@ -16,15 +15,13 @@ TLS_HANDSHAKE = b"\x16"
 _PROBES = frozenset({b"/livez", b"/readyz", b"/metrics", b"/cluster-info", b"/v1/cluster"})
 """Paths that take no token, and that every node serves without TLS."""
 
-HTTPS_REQUIRED = HttpProblem(
-    HTTPStatus.BAD_REQUEST,
+HTTPS_REQUIRED = BadRequest(
     "this gateway needs HTTPS: use https:// with the same port. "
     "If this request had a token, it was sent unencrypted: replace it",
 )
 
 
-OWNER_NEEDS_HTTPS = HttpProblem(
-    HTTPStatus.BAD_REQUEST,
+OWNER_NEEDS_HTTPS = BadRequest(
     "the owner's token has travelled unencrypted: replace it, and set gateway.tls_certificate_file, "
     "gateway.trusted_proxies behind a proxy, or gateway.allow_plain_http",
 )

@@ -49,8 +49,13 @@ from cluster.gateway.sharding.shards import (
     split_tests,
     with_points,
 )
-from cluster.gateway.sharding.transfer_table import Transfer, TransferTable, UploadCopy
-from cluster.gateway.sharding.transfers import next_batch, resends_max
+from cluster.gateway.sharding.transfer_table import (
+    Transfer,
+    TransferTable,
+    UploadCopy,
+    next_batch,
+    resends_max,
+)
 from cluster.limits import MIB
 from cluster.wire.features import has_large_input
 from cluster.wire.jobs import (

@@ -1,9 +1,9 @@
-"""The uploads that are on their way to workers, so that only one job carries each (W20)."""
+"""Sends uploads to the workers that lack them: in batches, and each with only one job (W20)."""
 
 from __future__ import annotations
 
 from collections import OrderedDict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 import attrs
@@ -11,12 +11,22 @@ import attrs
 from twisted.internet.defer import Deferred, succeed
 from twisted.internet.interfaces import IDelayedCall, IReactorTime
 
+from cluster.limits import MIB
+from cluster.wire.features import has_large_input
+from cluster.wire.jobs import Program
+
 RECHECK_S = 5.0
 """Seconds after which a waiting job is sent again, still without the uploads. Another worker may have them by
 then, and the report of their arrival may be lost."""
 
 ARRIVALS_MAX = 4096
 """Arrivals that are remembered, to recognize a request for uploads that has crossed one."""
+
+BATCH_BYTES = 8 * MIB
+"""Bytes of uploads in one frame of a program with a large input; a larger upload is sent alone."""
+
+WORKERS_MAX = 3
+"""Workers that a large input is sent to in turn, if the earlier ones fail or can't store it."""
 
 
 class UploadCopy(NamedTuple):
@@ -99,3 +109,24 @@ class TransferTable:
         self._arrivals.move_to_end(copy)
         if len(self._arrivals) > ARRIVALS_MAX:
             self._arrivals.popitem(last=False)
+
+
+def resends_max(program: Program) -> int:
+    """Return how often a program may be sent again with uploads."""
+    if not has_large_input(program):
+        return 2  # with those that its first worker lacks, then with all
+    batches = 2 * sum(upload.size for upload in program.uploads) // BATCH_BYTES + 1  # two are more than full
+    return WORKERS_MAX * (batches + 1)
+
+
+def next_batch(program: Program, missing: Collection[str]) -> tuple[str, ...]:
+    """Return the first of the missing uploads that fit one frame together."""
+    sizes = {upload.sha256: upload.size for upload in program.uploads if upload.sha256 in missing}
+    batch: list[str] = []
+    free = BATCH_BYTES
+    for sha256, size in sizes.items():
+        free -= size
+        if batch and free < 0:
+            break
+        batch.append(sha256)
+    return tuple(batch)

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Callable, Mapping, Sequence
-from typing import Protocol, TypeVar
+from typing import TypeVar
 
 from twisted.internet.defer import Deferred
+from twisted.python.failure import Failure
 
 from cluster.gateway.store.engine import Topic, WriteRefused
 from cluster.gateway.store.records import Totals
@@ -40,13 +41,23 @@ class Lane(enum.Enum):
 READING_LANES = frozenset({Lane.LOOKUPS, Lane.STUDENTS, Lane.REPORTS})
 
 
-class AsyncStore(Protocol):
-    """The reactor's interface to a `JobStore`."""
+class AsyncStore:
+    """The reactor's interface to a `JobStore`. A lane without a thread uses that of `QUEUE`.
 
-    generation: int
+    Attributes:
+        on_error: gets the failure of each work, and returns it.
+    """
+
+    def __init__(self, threads: Mapping[Lane, StoreThread]) -> None:
+        self._threads = threads
+        self._queue = threads[Lane.QUEUE]
+        self._subscribers: dict[str, list[Subscriber]] = {}
+        self.generation = self._queue.generation
+        self.on_error: Callable[[Failure], Failure] = lambda failure: failure
 
     def totals(self) -> Totals:
         """Return how many jobs there are."""
+        return self._queue.totals()
 
     def do_in(self, lane: Lane, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Return the result of the work once it is durable.
@@ -55,39 +66,18 @@ class AsyncStore(Protocol):
         cancelled. The Deferred fails with `StorageError` if the work was rolled back, or if its commit stays
         in doubt. While a shared database is unreachable or stalled, the work waits for `store_wait_s`.
         """
+        return self._threads.get(lane, self._queue).do(work).addErrback(self.on_error)
 
     def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Do work in the lane `QUEUE`."""
+        return self._queue.do(work).addErrback(self.on_error)
 
     def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
         """Like `do`, but fail at once while the database is unreachable."""
+        return self._queue.do_without_waiting(work).addErrback(self.on_error)
 
     def subscribe(self, topic: Topic, subscriber: Subscriber) -> None:
         """Pass on the names that other gateways give to `Engine.notify`. Some may be lost."""
-
-
-class LaneRouter:
-    """Implements `AsyncStore`. A lane without a thread uses that of `QUEUE`."""
-
-    def __init__(self, threads: Mapping[Lane, StoreThread]) -> None:
-        self._threads = threads
-        self._queue = threads[Lane.QUEUE]
-        self._subscribers: dict[str, list[Subscriber]] = {}
-        self.generation = self._queue.generation
-
-    def totals(self) -> Totals:
-        return self._queue.totals()
-
-    def do_in(self, lane: Lane, work: Callable[[JobStore], T]) -> Deferred[T]:
-        return self._threads.get(lane, self._queue).do(work)
-
-    def do(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        return self._queue.do(work)
-
-    def do_without_waiting(self, work: Callable[[JobStore], T]) -> Deferred[T]:
-        return self._queue.do_without_waiting(work)
-
-    def subscribe(self, topic: Topic, subscriber: Subscriber) -> None:
         self._subscribers.setdefault(topic, []).append(subscriber)
 
     def publish(self, topic: str, names: Sequence[str]) -> None:

@@ -8,12 +8,12 @@ takes a sequence needs a fixed number of round trips.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import NamedTuple
 
 from cluster.core.shared.sizes import OVERHEAD
-from cluster.gateway.store import admission, callbacks, claims, job_rows, listing, retention, uploads
+from cluster.gateway.store import admission, callbacks, claims, job_rows, listing, retention
 from cluster.gateway.store.engine import Engine, Topic
 from cluster.gateway.store.eviction import Evictor
 from cluster.gateway.store.job_rows import ANY_SIZE, JobRow
@@ -31,6 +31,7 @@ from cluster.gateway.store.records import (
     size_of,
 )
 from cluster.gateway.store.statements import Rows
+from cluster.gateway.store.uploads import UploadTables
 
 
 class _EndedJob(NamedTuple):
@@ -42,15 +43,14 @@ class _EndedJob(NamedTuple):
     size: int
 
 
-class JobStore:
+class JobStore(UploadTables):
     """Jobs, their results and callbacks, and uploads.
 
     Invariants: at most `jobs_max` jobs of `jobs_bytes` in total; the engine's `usage` matches the table.
     """
 
     def __init__(self, engine: Engine) -> None:
-        self.engine = engine
-        self._execute = engine.execute
+        super().__init__(engine)
         self._usage = engine.usage
         self._retention_s = engine.settings.jobs_s
 
@@ -177,39 +177,7 @@ class JobStore:
         expired = self.engine.now(now) - self._retention_s
         return listing.read_page(self._execute, wanted, after, number, expired)
 
-    # --- uploads and callbacks ------------------------------------------------------------------------
-
-    def put_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
-        """See `uploads.put`."""
-        bytes_max = self.engine.settings.uploads_bytes
-        return uploads.put(self._execute, tenant, sha256, data, self.engine.now(now), bytes_max=bytes_max)
-
-    def measure_files(self, tenant: str) -> tuple[int, int, int]:
-        """See `uploads.measure`."""
-        return uploads.measure(self._execute, tenant, self.engine.settings.uploads_bytes)
-
-    def list_files(self, tenant: str) -> Sequence[str]:
-        """See `uploads.list_hashes`."""
-        return uploads.list_hashes(self._execute, tenant)
-
-    def delete_files(
-        self, tenant: str, hashes: Iterable[str], in_use: frozenset[str]
-    ) -> Mapping[str, int | None]:
-        """See `uploads.delete`."""
-        self.engine.scrub()
-        return uploads.delete(self._execute, tenant, hashes, in_use)
-
-    def file_sizes(self, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
-        """See `uploads.touch`."""
-        return uploads.touch(self._execute, tenant, hashes, self.engine.now(now))
-
-    def read_files(self, hashes: Sequence[str]) -> Sequence[bytes | None]:
-        """See `uploads.read`."""
-        return uploads.read(self._execute, hashes)
-
-    def purge_files(self, now: float) -> int:
-        """See `uploads.purge_expired`."""
-        return uploads.purge_expired(self._execute, self.engine.now(now), retention.PURGE_MAX)
+    # --- callbacks ------------------------------------------------------------------------------------
 
     def claim_callbacks(self, number: int, now: float, hold_s: float) -> callbacks.DueCallbacks:
         """See `callbacks.claim`."""

@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from cluster.core.shared.quota import admits
 from cluster.errors import StorageError
-from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.records import NewJob
+from cluster.gateway.store.retention import PURGE_MAX
 from cluster.gateway.store.statements import Rows
 from cluster.gateway.store.waits import Wait
 
@@ -34,80 +35,115 @@ EVICTION_WAIT = Wait("files", "used", [0.0])
 _FIND_ID = "SELECT id FROM files WHERE sha256 = ? AND tenant = ?"
 _UNPINNED = " NOT EXISTS (SELECT 1 FROM named WHERE named.sha256 = files.sha256)"
 """No pending job refers to the file."""
+_OLDEST = f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_UNPINNED} ORDER BY used LIMIT 1"  # noqa: S608 (constant text)
 
 
-def put(
-    execute: Execute, tenant: str, sha256: str, data: bytes, now: float, *, bytes_max: int
-) -> bool | None:
-    """Store a file; return whether it is new, or None if it exceeds the tenant's quota.
+class UploadTables:
+    """The methods of `JobStore` that concern uploads."""
 
-    A damaged copy is repaired.
+    def __init__(self, engine: Engine) -> None:
+        self.engine = engine
+        self._execute = engine.execute
 
-    Of `bytes_max`, each tenant may have as many as it leaves free (`core.shared.quota`).
-    """
-    size = len(data) + OVERHEAD
-    known = execute(_FIND_ID, (sha256, tenant)).fetchone()
-    if known is not None:
-        execute("UPDATE files SET used = ?, size = ? WHERE id = ?", (now, size, known[0]))
-        if _load(execute, known[0]) != data:
-            execute("DELETE FROM contents WHERE file = ?", known)
-            execute("INSERT INTO contents VALUES (?, ?)", (known[0], data))
-        return False
-    held = dict(execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
-    total = int(sum(held.values()))
-    mine = int(held.get(tenant, 0))
-    while not admits(bytes_max, total, mine, size):
-        oldest = execute(
-            f"SELECT id, size FROM files WHERE tenant = ? AND used < ? AND {_UNPINNED} ORDER BY used LIMIT 1",  # noqa: S608 (constant text)
-            (tenant, now - SAFE_S),
-        ).fetchone()
-        if oldest is None:
-            return None
-        execute("DELETE FROM files WHERE id = ?", (oldest[0],))
-        total = total - oldest[1]
-        mine = mine - oldest[1]
-    execute("INSERT INTO files (sha256, tenant, size, used) VALUES (?, ?, ?, ?)", (sha256, tenant, size, now))
-    (number,) = execute(_FIND_ID, (sha256, tenant)).fetchone()
-    execute("INSERT INTO contents VALUES (?, ?)", (number, data))
-    return True
+    def put_file(self, tenant: str, sha256: str, data: bytes, now: float) -> bool | None:
+        """Store a file; return whether it is new, or None if it exceeds the tenant's quota.
 
+        A damaged copy is repaired.
 
-def touch(execute: Execute, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
-    """Return the sizes of those files that the tenant has, and mark them as used."""
-    query = "SELECT id, sha256, size, used FROM files WHERE sha256 IN ? AND tenant = ?"
-    sizes = {}
-    outdated = []
-    for file, sha256, size, used in execute(query, (list(set(hashes)), tenant)).fetchall():
-        sizes[sha256] = size - OVERHEAD
-        if abs(now - used) >= TOUCH_S:
-            outdated.append(file)
-    if outdated:
-        execute("UPDATE files SET used = ? WHERE id IN ?", (now, outdated))
-    return sizes
+        Of `uploads_bytes`, each tenant may have as many as it leaves free (`core.shared.quota`).
+        """
+        now = self.engine.now(now)
+        size = len(data) + OVERHEAD
+        known = self._execute(_FIND_ID, (sha256, tenant)).fetchone()
+        if known is not None:
+            self._execute("UPDATE files SET used = ?, size = ? WHERE id = ?", (now, size, known[0]))
+            if self._execute("SELECT data FROM contents WHERE file = ?", known).fetchone() != (data,):
+                self._execute("DELETE FROM contents WHERE file = ?", known)
+                self._execute("INSERT INTO contents VALUES (?, ?)", (known[0], data))
+            return False
+        held = dict(self._execute("SELECT tenant, sum(size) FROM files GROUP BY tenant", ()).fetchall())
+        total = int(sum(held.values()))
+        mine = int(held.get(tenant, 0))
+        while not admits(self.engine.settings.uploads_bytes, total, mine, size):
+            oldest = self._execute(_OLDEST, (tenant, now - SAFE_S)).fetchone()
+            if oldest is None:
+                return None
+            self._execute("DELETE FROM files WHERE id = ?", (oldest[0],))
+            total = total - oldest[1]
+            mine = mine - oldest[1]
+        self._execute(
+            "INSERT INTO files (sha256, tenant, size, used) VALUES (?, ?, ?, ?)", (sha256, tenant, size, now)
+        )
+        (number,) = self._execute(_FIND_ID, (sha256, tenant)).fetchone()
+        self._execute("INSERT INTO contents VALUES (?, ?)", (number, data))
+        return True
 
+    def file_sizes(self, tenant: str, hashes: Iterable[str], now: float) -> Mapping[str, int]:
+        """Return the sizes of those files that the tenant has, and mark them as used."""
+        now = self.engine.now(now)
+        query = "SELECT id, sha256, size, used FROM files WHERE sha256 IN ? AND tenant = ?"
+        sizes = {}
+        outdated = []
+        for file, sha256, size, used in self._execute(query, (list(set(hashes)), tenant)).fetchall():
+            sizes[sha256] = size - OVERHEAD
+            if abs(now - used) >= TOUCH_S:
+                outdated.append(file)
+        if outdated:
+            self._execute("UPDATE files SET used = ? WHERE id IN ?", (now, outdated))
+        return sizes
 
-def read(execute: Execute, hashes: Sequence[str]) -> list[bytes | None]:
-    """Return the bytes of each file, whoever has uploaded it; None if there is no intact copy.
+    def read_files(self, hashes: Sequence[str]) -> list[bytes | None]:
+        """Return the bytes of each file, whoever has uploaded it; None if there is no intact copy.
 
-    Damaged copies are deleted, because clients upload only the files that the gateway lacks.
-    """
-    query = (
-        "SELECT id, sha256, (SELECT data FROM contents WHERE file = id) FROM files"
-        " WHERE id IN (SELECT min(id) FROM files WHERE sha256 IN ? GROUP BY sha256)"
-    )
-    intact = {}
-    wanted = list(set(hashes))
-    while wanted:
-        damaged = {}
-        for file, sha256, data in execute(query, (wanted,)).fetchall():
-            if data is not None and hashlib.sha256(data).hexdigest() == sha256:
-                intact[sha256] = bytes(data)
-            else:
-                damaged[sha256] = file
-        if damaged:
-            execute("DELETE FROM files WHERE id IN ?", (list(damaged.values()),))
-        wanted = list(damaged)
-    return [intact.get(sha256) for sha256 in hashes]
+        Damaged copies are deleted, because clients upload only the files that the gateway lacks.
+        """
+        query = (
+            "SELECT id, sha256, (SELECT data FROM contents WHERE file = id) FROM files"
+            " WHERE id IN (SELECT min(id) FROM files WHERE sha256 IN ? GROUP BY sha256)"
+        )
+        intact = {}
+        wanted = list(set(hashes))
+        while wanted:
+            damaged = {}
+            for file, sha256, data in self._execute(query, (wanted,)).fetchall():
+                if data is not None and hashlib.sha256(data).hexdigest() == sha256:
+                    intact[sha256] = bytes(data)
+                else:
+                    damaged[sha256] = file
+            if damaged:
+                self._execute("DELETE FROM files WHERE id IN ?", (list(damaged.values()),))
+            wanted = list(damaged)
+        return [intact.get(sha256) for sha256 in hashes]
+
+    def measure_files(self, tenant: str) -> tuple[int, int, int]:
+        """Return the number of a tenant's files, the bytes that they count, and the tenant's quota."""
+        rows = self._execute("SELECT tenant, count(*), sum(size) FROM files GROUP BY tenant", ()).fetchall()
+        count, size = next(((row[1], int(row[2])) for row in rows if row[0] == tenant), (0, 0))
+        others = sum(int(row[2]) for row in rows) - size
+        return count, size, max(self.engine.settings.uploads_bytes - others, 0) // 2
+
+    def list_files(self, tenant: str) -> list[str]:
+        """Return the hashes of a tenant's files."""
+        return [
+            row[0] for row in self._execute("SELECT sha256 FROM files WHERE tenant = ?", (tenant,)).fetchall()
+        ]
+
+    def delete_files(
+        self, tenant: str, hashes: Iterable[str], in_use: frozenset[str]
+    ) -> Mapping[str, int | None]:
+        """`delete`, and erase the files from the disk."""
+        self.engine.scrub()
+        return delete(self._execute, tenant, hashes, in_use)
+
+    def purge_files(self, now: float) -> int:
+        """Delete up to `PURGE_MAX` expired files; return how many."""
+        rows = self._execute(
+            f"SELECT id FROM files WHERE used < ? AND {_UNPINNED} ORDER BY used LIMIT ?",  # noqa: S608 (constant text)
+            (self.engine.now(now) - KEPT_S, PURGE_MAX),
+        ).fetchall()
+        for row in rows:
+            self._execute("DELETE FROM files WHERE id = ?", row)
+        return len(rows)
 
 
 def require(found: Sequence[bytes | None]) -> list[bytes]:
@@ -119,19 +155,6 @@ def require(found: Sequence[bytes | None]) -> list[bytes]:
     if None in found:
         raise StorageError("it was deleted or damaged: upload it again")
     return [data for data in found if data is not None]
-
-
-def _load(execute: Execute, file: int) -> bytes | None:
-    row = execute("SELECT data FROM contents WHERE file = ?", (file,)).fetchone()
-    return None if row is None else bytes(row[0])
-
-
-def measure(execute: Execute, tenant: str, bytes_max: int) -> tuple[int, int, int]:
-    """Return the number of a tenant's files, the bytes that they count, and the tenant's quota."""
-    rows = execute("SELECT tenant, count(*), sum(size) FROM files GROUP BY tenant", ()).fetchall()
-    count, size = next(((row[1], int(row[2])) for row in rows if row[0] == tenant), (0, 0))
-    others = sum(int(row[2]) for row in rows) - size
-    return count, size, max(bytes_max - others, 0) // 2
 
 
 def delete(
@@ -166,11 +189,6 @@ def delete(
     return found
 
 
-def list_hashes(execute: Execute, tenant: str) -> list[str]:
-    """Return the hashes of a tenant's files."""
-    return [row[0] for row in execute("SELECT sha256 FROM files WHERE tenant = ?", (tenant,)).fetchall()]
-
-
 def transfer(execute: Execute, source: str, target: str) -> int:
     """Give a tenant's files to another, even beyond its quota; return their number.
 
@@ -196,14 +214,3 @@ def pin(execute: Execute, jobs: Sequence[NewJob]) -> None:
         "INSERT INTO named SELECT (SELECT seq FROM jobs WHERE id = given.job), sha256 FROM given",
         Rows("job TEXT, sha256 TEXT", sorted(pins)),
     )
-
-
-def purge_expired(execute: Execute, now: float, number: int) -> int:
-    """Delete up to `number` expired files; return how many."""
-    rows = execute(
-        f"SELECT id FROM files WHERE used < ? AND {_UNPINNED} ORDER BY used LIMIT ?",  # noqa: S608 (constant text)
-        (now - KEPT_S, number),
-    ).fetchall()
-    for row in rows:
-        execute("DELETE FROM files WHERE id = ?", row)
-    return len(rows)

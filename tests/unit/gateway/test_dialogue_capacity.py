@@ -5,9 +5,9 @@ from unittest.mock import Mock
 import pytest
 
 from cluster.core.health.model import ClusterHealth, NodeHealth
+from cluster.gateway.capacity import estimate_dialogue_places
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.core_bridge import CoreBridge, SubmitOptions
-from cluster.gateway.dialogue_capacity import estimate_dialogue_places
 from cluster.ids import Role
 from tests.support.fake_gateway import a_view
 from tests.support.work import program

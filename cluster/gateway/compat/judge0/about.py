@@ -172,7 +172,7 @@ class Judge0About:
     async def statistics(self, _request: Request) -> Reply:
         """Count this gateway's submissions."""
         known = self._context
-        size = known.jobs.totals().size
+        size = known.jobs.store.totals().size
         return encode_reply(self._statistics.document(known.utc(), known.default_version, size))
 
     def _languages(self, *, archived: bool) -> Reply:

@@ -26,8 +26,8 @@ from cluster.gateway.compat.submitted_files import (
     with_support,
 )
 from cluster.gateway.parsing.data_files import InvalidFiles
-from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
+from cluster.gateway.parsing.run_request import default_wall_s
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.limits import MIB, Limits, written
 from cluster.wire.jobs import Input, Options, Program, Source

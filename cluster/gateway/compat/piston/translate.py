@@ -16,9 +16,9 @@ from cluster.gateway.compat.submitted_files import as_text, from_base64, size_er
 from cluster.gateway.compat.versions import is_any, newest_matching
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import PATH_MAX, InvalidFiles
-from cluster.gateway.parsing.default_limits import default_wall_s
 from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
+from cluster.gateway.parsing.run_request import default_wall_s
 from cluster.gateway.problems import BadRequest
 from cluster.gateway.suite_results import as_run, merged_output, printed_output
 from cluster.limits import Limits, written

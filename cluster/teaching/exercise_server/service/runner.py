@@ -99,7 +99,7 @@ class Runner:
     def __init__(self, context: RouteContext) -> None:
         self._context = context
         self._offload = context.jobs.offloader.run
-        self._files = FileRoutes(context.jobs, context.access, context.limits_max, context.settings)
+        self._files = FileRoutes(context)
 
     async def grade(
         self,

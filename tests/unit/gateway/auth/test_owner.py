@@ -38,9 +38,7 @@ def test_a_route_that_declares_nothing_needs_the_token_and_says_where_it_is():
             return routes_of(self)
 
     gateway = Gateway()
-    gateway.client = client_of(
-        gateway_resource(gateway.node_context, gateway.context, [lambda _: Forgetful()])
-    )
+    gateway.client = client_of(gateway_resource(gateway.context, [lambda _: Forgetful()]))
     response, body = gateway.fetch("GET", "/new")
     assert (response.code, "owner.token" in json.loads(body)["detail"]) == (401, True)
     assert gateway.fetch("GET", "/new", headers=AS_OWNER)[1] == b"secret"

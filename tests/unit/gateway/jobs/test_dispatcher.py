@@ -101,7 +101,7 @@ def test_job_reclaimed_after_a_lost_lease_is_not_sent_twice() -> None:
     scene.jobs.wake()
     assert sent(scene) == [job.id]
     scene.end(job)
-    assert (scene.jobs.totals().ended, len(scene.jobs._dispatcher)) == (1, 0)
+    assert (scene.jobs.store.totals().ended, len(scene.jobs._dispatcher)) == (1, 0)
 
 
 def test_new_workers_get_jobs_while_all_others_are_busy() -> None:

@@ -9,7 +9,8 @@ from twisted.internet.task import Clock
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.errors import StorageError
-from cluster.gateway.jobs.store_monitor import HUNG_S, PROBE_S, RECOVERY_S, WRITE_S, MonitoredStore
+from cluster.gateway.jobs.store_monitor import HUNG_S, PROBE_S, RECOVERY_S, WRITE_S, StoreMonitor
+from cluster.gateway.store.lanes import AsyncStore, Lane
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.telemetry.readings import store_readings
@@ -31,8 +32,13 @@ def store(tmp_path):
 
 
 @pytest.fixture
-def monitor(store, clock):
-    monitor = MonitoredStore(store, clock, clock.seconds, shared=False)
+def lanes(store):
+    return AsyncStore({Lane.QUEUE: store})
+
+
+@pytest.fixture
+def monitor(lanes, clock):
+    monitor = StoreMonitor(lanes, clock, clock.seconds, shared=False)
     monitor.start()
     yield monitor
     monitor.stop()
@@ -72,19 +78,19 @@ def test_an_idle_gateway_notices_that_it_cannot_write(monitor, clock, tmp_path):
     assert monitor.status() == JobStoreStatus(True, "", False, 2, clock.seconds())
 
 
-def test_failing_jobs_count_although_the_probes_succeed(monitor, clock):
+def test_failing_jobs_count_although_the_probes_succeed(monitor, lanes, clock):
     def too_large(_database):
         raise StorageError("full")
 
     for _ in range(5):
-        monitor.do(too_large).addErrback(lambda failure: failure.trap(StorageError))
+        lanes.do(too_large).addErrback(lambda failure: failure.trap(StorageError))
         wait(clock, RECOVERY_S - 1)
         assert monitor.status().error == "full"
 
 
 def test_a_missing_upload_is_no_failure_of_the_store(monitor):
     found = []
-    monitor.do(lambda database: database.read_files(["0" * 64])).addCallback(found.extend)
+    lanes.do(lambda database: database.read_files(["0" * 64])).addCallback(found.extend)
     assert (found, monitor.status().ok) == ([None], True)
 
 

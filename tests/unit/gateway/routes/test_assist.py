@@ -41,7 +41,7 @@ def test_q1_a_query_bypasses_the_cache_the_store_and_the_statistics():
         (),
         21,
     )
-    assert gateway.jobs.totals() == Gateway().jobs.totals()
+    assert gateway.jobs.store.totals() == Gateway().jobs.store.totals()
     assert gateway.fetch("GET", "/v1/stats")[1] == Gateway().fetch("GET", "/v1/stats")[1]
 
 

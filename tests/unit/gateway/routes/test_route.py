@@ -38,7 +38,7 @@ class Notes(Extension):
 @pytest.fixture(scope="module")
 def gateway():
     gateway = Gateway()
-    gateway.resource = gateway_resource(gateway.node_context, gateway.context, [lambda _context: Notes()])
+    gateway.resource = gateway_resource(gateway.context, [lambda _context: Notes()])
     gateway.client = client_of(gateway.resource)
     return gateway
 

@@ -26,7 +26,7 @@ from cluster.gateway.sharding.submitter import (
     VERY_LONG_S,
     ShardingSubmitter,
 )
-from cluster.gateway.sharding.transfers import BATCH_BYTES
+from cluster.gateway.sharding.transfer_table import BATCH_BYTES
 from cluster.wire.jobs import (
     Compilation,
     Input,

@@ -10,7 +10,6 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
-from cluster.gateway.store import uploads
 from cluster.gateway.store.listing import START, JobFilter
 from cluster.gateway.store.probe import check_writable, read_backlog
 from cluster.gateway.store.records import CallbackState
@@ -50,9 +49,8 @@ def expire_upload(store, name):
     data = f"expired-{name}".encode()
     store.put_file("", hash_of(data), data, 0)
     assert store.file_sizes("", [hash_of(data)], 0)
-    assert (
-        uploads.purge_expired(store.engine.execute, 10**10, 1) == 1
-    )  # `purge_files` asks PostgreSQL's clock
+    store.engine.execute("UPDATE files SET used = -1e10 WHERE sha256 = ?", (hash_of(data),))  # by any clock
+    assert store.purge_files(0) == 1
 
 
 def purge_tenant(store, name):

@@ -1,6 +1,7 @@
 """Callbacks and uploads after the clock was set back, on SQLite and on PostgreSQL."""
 
 import attrs
+import msgspec
 import pytest
 
 from cluster.config import CompatSettings
@@ -32,9 +33,15 @@ def test_a_callback_waits_no_longer_than_its_tries_explain(jobs, tries, wait_s, 
         assert round(jobs.claim_callbacks(1, now, 15).next_s) == expected_s
 
 
-def test_an_upload_from_the_future_is_evicted_for_a_new_one(jobs):
+def test_an_upload_from_the_future_is_evicted_for_a_new_one(jobs, monkeypatch):
+    monkeypatch.setattr(
+        jobs.engine, "settings", msgspec.structs.replace(jobs.engine.settings, uploads_bytes=10_000)
+    )
+
     def put(data, now):
-        return uploads.put(jobs.engine.execute, "ann", hash_of(data), data, now, bytes_max=10_000)
+        with monkeypatch.context() as patch:
+            patch.setattr(jobs.engine, "now", lambda local: local)  # PostgreSQL has its own clock
+            return jobs.put_file("ann", hash_of(data), data, now)
 
     with jobs.transaction():
         now = jobs.engine.now(1e9)
