@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from functools import lru_cache
 
 from twisted.internet.interfaces import IOpenSSLClientConnectionCreator, IReactorTime
 from twisted.internet.ssl import optionsForClientTLS
@@ -22,7 +23,7 @@ class HttpsPolicy:
 
     def __init__(self, clock: IReactorTime) -> None:
         self._clock = clock
-        self._creators: dict[bytes, IOpenSSLClientConnectionCreator] = {}
+        self._create = lru_cache(HOSTS_MAX)(optionsForClientTLS)
         self._expires_at = -math.inf
 
     def creatorForNetloc(self, hostname: bytes, port: int) -> IOpenSSLClientConnectionCreator:
@@ -30,11 +31,6 @@ class HttpsPolicy:
         del port
         now = self._clock.seconds()
         if now >= self._expires_at:
-            self._creators.clear()
+            self._create.cache_clear()
             self._expires_at = now + KEPT_S
-        creator = self._creators.pop(hostname, None) or optionsForClientTLS(hostname.decode("ascii"))
-        self._creators[hostname] = creator
-        if len(self._creators) > HOSTS_MAX:
-            least_recent = next(iter(self._creators))
-            del self._creators[least_recent]
-        return creator
+        return self._create(hostname.decode("ascii"))

@@ -1,4 +1,4 @@
-"""Weighted semaphores whose waiters are cancellable Deferreds."""
+"""A weighted semaphore whose waiters are cancellable Deferreds."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from twisted.internet.defer import Deferred, succeed
 from cluster.core.shared.fair_queue import FairQueue
 
 
-class _WeightedSemaphore:
+class FairSemaphore:
     """Admits waiters in fair-queue order; none overtakes the head, so that a heavy one does not starve.
 
     Invariant: a waiter is in `_queue` exactly while it is in `_waiters`.
@@ -23,7 +23,9 @@ class _WeightedSemaphore:
         self._ids = itertools.count()
         self.held = 0
 
-    def _acquire(self, weight: int, tenant: str = "", share: int = 1) -> Deferred[None]:
+    def acquire(self, tenant: str = "", share: int = 1, *, weight: int = 1) -> Deferred[None]:
+        """Wait for `weight` permits, such as bytes. More than the capacity count as all of it."""
+        weight = min(weight, self._capacity())
         if not self._waiters and self.held + weight <= self._capacity():
             self.held += weight
             return succeed(None)
@@ -36,10 +38,10 @@ class _WeightedSemaphore:
     def _cancel(self, key: str) -> None:
         self._queue.discard(key)
         del self._waiters[key]
-        self._release(0)  # the waiter behind a cancelled head may fit
+        self.release(0)  # the waiter behind a cancelled head may fit
 
-    def _release(self, weight: int) -> None:
-        self.held -= weight
+    def release(self, weight: int = 1) -> None:
+        self.held -= min(weight, self._capacity())
         while (key := self._queue.peek()) is not None:
             waiter, needed = self._waiters[key]
             if self.held + needed > self._capacity():
@@ -48,26 +50,3 @@ class _WeightedSemaphore:
             del self._waiters[key]
             self.held += needed
             waiter.callback(None)
-
-
-class ByteSemaphore(_WeightedSemaphore):
-    """A budget of bytes, granted in FIFO order. Requests above the capacity are clamped to it."""
-
-    def __init__(self, capacity: int) -> None:
-        super().__init__(lambda: capacity)
-
-    def acquire(self, size: int) -> Deferred[None]:
-        return self._acquire(min(size, self._capacity()))
-
-    def release(self, size: int) -> None:
-        self._release(min(size, self._capacity()))
-
-
-class FairSemaphore(_WeightedSemaphore):
-    """A varying number of permits, granted by weighted fair queuing between tenants."""
-
-    def acquire(self, tenant: str, share: int) -> Deferred[None]:
-        return self._acquire(1, tenant, share)
-
-    def release(self) -> None:
-        self._release(1)

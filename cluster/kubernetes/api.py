@@ -44,35 +44,30 @@ class KubernetesApi:
 
     def read(self, name: str) -> Secret | None:
         """Return a Secret; None if it does not exist."""
-        response = self._send("GET", f"{self._path}/{name}")
-        if response.status == HTTPStatus.NOT_FOUND:
-            return None
-        return msgspec.json.decode(_require_success(response, f"Secret {name}"), type=Secret)
+        found = self._send("GET", f"{self._path}/{name}", f"Secret {name}")
+        return None if found is None else msgspec.json.decode(found, type=Secret)
 
     def write(self, secret: Secret) -> None:
         """Replace a Secret that was read, or create a new one."""
         name = secret.metadata["name"]
         exists = "resourceVersion" in secret.metadata
         method, path = ("PUT", f"{self._path}/{name}") if exists else ("POST", self._path)
-        _require_success(self._send(method, path, msgspec.json.encode(secret)), f"Secret {name}")
+        self._send(method, path, f"Secret {name}", msgspec.json.encode(secret))
 
     def read_statefulset_labels(self, name: str) -> dict[str, str]:
         """Return the labels of a StatefulSet; none if it does not exist."""
-        response = self._send("GET", f"{self._statefulsets}/{name}")
-        if response.status == HTTPStatus.NOT_FOUND:
-            return {}
-        found = msgspec.json.decode(_require_success(response, f"StatefulSet {name}"))
-        return dict(found["metadata"].get("labels", {}))
+        found = self._send("GET", f"{self._statefulsets}/{name}", f"StatefulSet {name}")
+        return {} if found is None else dict(msgspec.json.decode(found)["metadata"].get("labels", {}))
 
-    def _send(self, method: str, path: str, body: bytes | None = None) -> urllib3.BaseHTTPResponse:
+    def _send(self, method: str, path: str, subject: str, body: bytes | None = None) -> bytes | None:
+        """Return the response's body; None if a GET finds nothing."""
         try:
-            return self._pool.request(method, path, body=body)
+            response = self._pool.request(method, path, body=body)
         except urllib3.exceptions.HTTPError as error:
             raise EnvironmentFault(f"the Kubernetes API is unreachable: {error}") from error
-
-
-def _require_success(response: urllib3.BaseHTTPResponse, subject: str) -> bytes:
-    if response.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
-        text = response.data[:500].decode(errors="replace")
-        raise EnvironmentFault(f"{subject}: the Kubernetes API responded {response.status}: {text}")
-    return response.data
+        if method == "GET" and response.status == HTTPStatus.NOT_FOUND:
+            return None
+        if response.status not in {HTTPStatus.OK, HTTPStatus.CREATED}:
+            text = response.data[:500].decode(errors="replace")
+            raise EnvironmentFault(f"{subject}: the Kubernetes API responded {response.status}: {text}")
+        return response.data

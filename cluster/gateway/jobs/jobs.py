@@ -13,6 +13,7 @@ from __future__ import annotations
 import hashlib
 import math
 from collections.abc import Callable, Iterable
+from http import HTTPStatus
 from typing import Protocol, TypeVar
 from weakref import WeakValueDictionary
 
@@ -34,7 +35,7 @@ from cluster.gateway.jobs.leader_watch import LeaderWatch
 from cluster.gateway.jobs.long_polls import LongPolls
 from cluster.gateway.jobs.sse import LIVES, EventLog
 from cluster.gateway.jobs.stored_job import ID_DIGITS, LiveOutputQuota, StoredJob, digest_of
-from cluster.gateway.problems import store_unavailable
+from cluster.gateway.problems import HttpProblem, store_unavailable
 from cluster.gateway.server.offloader import weigh_program
 from cluster.gateway.sharding.submitter import ShardingSubmitter
 from cluster.gateway.store.lanes import AsyncStore, Lane
@@ -90,8 +91,11 @@ class Unsupported(Exception):
         self.refusal = refusal
 
 
-class KeyConflict(Exception):
+class KeyConflict(HttpProblem):
     """The idempotency key stands for another program, or for a deleted job; the text says which."""
+
+    def __init__(self, detail: str) -> None:
+        super().__init__(HTTPStatus.CONFLICT, detail)
 
 
 @attrs.frozen

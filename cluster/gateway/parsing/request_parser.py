@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from http import HTTPStatus
 from typing import Any, TypeVar
 
 import attrs
@@ -21,7 +20,7 @@ from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.protection_request import check_grading_job
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
-from cluster.gateway.problems import BadRequest, HttpProblem, invalid
+from cluster.gateway.problems import BadRequest, invalid
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
 from cluster.limits import TENANT_MAX, Limits
 from cluster.wire.jobs import Program
@@ -41,7 +40,7 @@ class RequestParser:
     """Decodes requests; `limits` are for those that ask for none, `limits_max` bound what they ask for.
 
     `refusal` returns why no callback may go to a URL, or an empty text. For `offload` see
-    `RouteContext`.
+    `RouteContext`. `complete` checks and adds the files that a program names by their hashes.
     """
 
     _access: Access
@@ -50,6 +49,7 @@ class RequestParser:
     _limits_max: Limits
     _refusal: Callable[[str], str]
     _offload: Callable[[Request, int, Callable[[], Any]], Awaitable[Any]]
+    _complete: Callable[[Request, ParsedRequest], Awaitable[ParsedRequest]]
 
     async def read(self, request: Request) -> ParsedRequest:
         """Decode a request.
@@ -61,7 +61,7 @@ class RequestParser:
         body = body_of(request)
         kind = _kind_of(request)
         asked, program = await self._decode(request, len(body), lambda: read_request(body, *kind))
-        return self._sent(request, caller, asked, program, key_of(request))
+        return await self._complete(request, self._sent(request, caller, asked, program, key_of(request)))
 
     async def read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
         """Decode the request in a WebSocket's first message; its sender's rate has counted it.
@@ -74,7 +74,7 @@ class RequestParser:
             raise invalid(
                 "$.trace", "an interactive run has no trace: send the input as `stdin` to `/v1/run`"
             )
-        return self._sent(request, caller, asked, program, "")
+        return await self._complete(request, self._sent(request, caller, asked, program, ""))
 
     async def read_job(self, request: Request) -> ParsedRequest | bytes:
         """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
@@ -89,7 +89,7 @@ class RequestParser:
         if body.lstrip(b" \t\r\n")[:1] == b"[":
             return body
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, JobAsked))
-        return self._job(request, caller, asked, program, key_of(request))
+        return await self._job(request, caller, asked, program, key_of(request))
 
     async def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request.
@@ -99,7 +99,8 @@ class RequestParser:
         """
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, BatchedJob))
         check_grading_job(asked)
-        return self._job(request, caller_of(request, self._access), asked, program, asked.idempotency_key)
+        caller = caller_of(request, self._access)
+        return await self._job(request, caller, asked, program, asked.idempotency_key)
 
     async def _decode(self, request: Request, size: int, decode: Callable[[], RunT]) -> tuple[RunT, Program]:
         def work() -> tuple[RunT, Program]:
@@ -109,21 +110,18 @@ class RequestParser:
         decoded: tuple[RunT, Program] = await self._offload(request, size, work)
         return decoded
 
-    def _job(
+    async def _job(
         self, request: Request, caller: Caller, asked: JobAsked, program: Program, key: str
     ) -> ParsedRequest:
         if asked.callback_method != "PUT" and not asked.callback:
-            text = "$.callback_method: there is no `callback`: add its URL, or leave this out"
-            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text, path="$.callback_method")
+            raise invalid("$.callback_method", "there is no `callback`: add its URL, or leave this out")
         if asked.callback and (why := self._refusal(asked.callback)):
             if not self._settings.compat.callback_allow:
                 why = "this gateway sends no callbacks: `gateway.compat.callback_allow` lists permitted hosts"
-            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, f"$.callback: {why}", path="$.callback")
-        return attrs.evolve(
-            self._sent(request, caller, asked, program, key),
-            callback=asked.callback,
-            callback_method=asked.callback_method,
-        )
+            raise invalid("$.callback", why)
+        sent = self._sent(request, caller, asked, program, key)
+        sent = attrs.evolve(sent, callback=asked.callback, callback_method=asked.callback_method)
+        return await self._complete(request, sent)
 
     def _sent(
         self, request: Request, caller: Caller, asked: RunRequest, program: Program, key: str

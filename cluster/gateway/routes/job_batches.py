@@ -6,7 +6,7 @@ import base64
 import math
 import re
 import struct
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from datetime import UTC, datetime
 from difflib import get_close_matches
 from http import HTTPStatus
@@ -34,8 +34,8 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
 from cluster.gateway.parsing.json_body import split_batch
-from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.problems import BadRequest, HttpProblem, Reply, line_reply, problem_document, problem_of
+from cluster.gateway.parsing.request_parser import RequestParser
+from cluster.gateway.problems import BadRequest, Reply, line_reply, problem_document, problem_of
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response, up_to
 from cluster.gateway.routes.query_parameters import argument, integer
@@ -74,25 +74,13 @@ _VERDICTS = {"pending": frozenset({""}), "finished": _ENDED - _FAILED, "failed":
 _Moment = Annotated[datetime, msgspec.Meta(tz=True)]
 
 
-Complete = Callable[[Request, ParsedRequest], Awaitable[ParsedRequest]]
-"""Checks the files that a program names by their hashes (`routes.files`)."""
-
-
 class ManyJobRoutes:
     """The endpoints."""
 
-    def __init__(
-        self,
-        context: RouteContext,
-        read: Callable[[Request, bytes], Awaitable[ParsedRequest]],
-        complete: Complete,
-    ) -> None:
-        """`read` decodes one program of a batch, and `complete` adds its uploads."""
+    def __init__(self, context: RouteContext, reader: RequestParser) -> None:
         self._jobs = context.jobs
         self._many = JobBatches(context.jobs)
-        self._read = read
-        self._complete = complete
-        self._access = context.access
+        self._reader = reader
         self._context = context
 
     # --- batches --------------------------------------------------------------------------------------
@@ -117,8 +105,8 @@ class ManyJobRoutes:
 
     async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
         if number:  # the first was counted with the request
-            self._access.spend(caller_of(request, self._access))
-        asked = await self._complete(request, await self._read(request, bytes(program)))
+            self._context.access.spend(caller_of(request, self._context.access))
+        asked = await self._reader.read_batched(request, bytes(program))
         return await self._jobs.new_job(asked, queued=True)
 
     # --- lists ----------------------------------------------------------------------------------------
@@ -175,15 +163,12 @@ def _batch_entry(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
     return BatchAnswer(job=result.id) if isinstance(result, JobRecord) else _refused(result)
 
 
-def _refused(error: Exception) -> BatchAnswer:
+def _refused(error: ClusterError | Unsupported) -> BatchAnswer:
     """Return the response to a program that was not accepted."""
     if isinstance(error, Unsupported):
         document = result_of(JobResponse("", error.refusal))
         assert isinstance(document, Problem)  # noqa: S101 (for the type checker: a refusal is always one)
         return BatchAnswer(problem=document)
-    if isinstance(error, KeyConflict):
-        error = HttpProblem(HTTPStatus.CONFLICT, str(error))
-    assert isinstance(error, ClusterError)  # noqa: S101 (for the type checker: there is no other)
     problem = problem_of(error)
     return BatchAnswer(
         problem=problem_document(problem), retry_after_s=int(problem.headers.get("Retry-After", 0))

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager
 from http import HTTPStatus
 from itertools import chain
@@ -23,7 +23,7 @@ from cluster.core.shared.quota import Quota
 from cluster.core.shared.sizes import result_bytes
 from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.jobs.jobs import RETRY_DISK_S, JobRequest, KeyConflict, Unsupported
+from cluster.gateway.jobs.jobs import RETRY_DISK_S, Unsupported
 from cluster.gateway.jobs.sse import EVENTS, STREAMS_MAX, EventStream
 from cluster.gateway.jobs.stored_job import ID_DIGITS, StoredJob
 from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
@@ -38,7 +38,7 @@ from cluster.gateway.problems import (
 )
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import begin_stream, within_quota
-from cluster.gateway.routes.job_batches import JOBS, Complete, ManyJobRoutes
+from cluster.gateway.routes.job_batches import JOBS, ManyJobRoutes
 from cluster.gateway.routes.openapi_parts import STRING, describe_body, describe_response, list_of, up_to
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.responses import job_headers, json_reply, large_outcome, result_of
@@ -119,11 +119,10 @@ _RESUMPTION = {"Last-Event-ID": up_to(10**LAST_ID_DIGITS - 1)}
 class JobRoutes:
     """The endpoints."""
 
-    def __init__(self, context: RouteContext, reader: RequestParser, complete: Complete) -> None:
+    def __init__(self, context: RouteContext, reader: RequestParser) -> None:
         self._jobs = context.jobs
         self._reader = reader
-        self._complete = complete
-        self._many = ManyJobRoutes(context, reader.read_batched, complete)
+        self._many = ManyJobRoutes(context, reader)
         self._context = context
         self._view = context.node.view
         self._clock = context.node.clock
@@ -136,7 +135,7 @@ class JobRoutes:
 
     async def run(self, request: Request, sent: ParsedRequest) -> Reply:
         """Run a program whose client gave an `Idempotency-Key`, or respond with the job that has it."""
-        job = await self._open(self._jobs.run, sent)
+        job = await self._jobs.run(sent)
         with self._waiting(request):  # any number of requests may wait for one job
             # A job that waits for its turn may do so for longer than any client waits for a response.
             ended = (
@@ -152,7 +151,7 @@ class JobRoutes:
 
     async def run_streaming(self, request: Request, sent: ParsedRequest) -> Reply | None:
         """Stream the events of the request's job; without a key the job is forgotten at the end."""
-        job = await self._open(self._jobs.run, sent) if sent.key else self._jobs.follow(sent)
+        job = await self._jobs.run(sent) if sent.key else self._jobs.follow(sent)
         try:
             if job.response is not None and isinstance(result_of(job.response), Problem):
                 return json_reply(job.response, self._view)
@@ -178,9 +177,8 @@ class JobRoutes:
         sent = await self._reader.read_job(request)
         if isinstance(sent, bytes):
             return await self._many.send(request, sent)
-        sent = await self._complete(request, sent)
         try:
-            job = await self._open(self._jobs.send, sent)
+            job = await self._jobs.send(sent)
         except Unsupported as error:
             return json_reply(JobResponse("", error.refusal))
         return self._job_reply(job, HTTPStatus.ACCEPTED)
@@ -240,13 +238,6 @@ class JobRoutes:
         return msgspec.json.encode(self._document(job))
 
     # --- helpers -------------------------------------------------------------------------------------
-
-    @staticmethod
-    async def _open(send: Callable[[JobRequest], Awaitable[StoredJob]], sent: ParsedRequest) -> StoredJob:
-        try:
-            return await send(sent)
-        except KeyConflict as conflict:
-            raise HttpProblem(HTTPStatus.CONFLICT, str(conflict)) from None
 
     async def _wait_for_result(self, job: StoredJob) -> None:
         """Wait for a running job, but not through the outage of a shared store, which holds back results."""

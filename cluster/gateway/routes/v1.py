@@ -15,9 +15,9 @@ from twisted.web.server import Request
 from cluster.api.interactive import CONNECT
 from cluster.api.schemas import ProgramResult, RunRequest, Runtimes, Stats
 from cluster.gateway.auth.audience import PROGRAMS, PUBLIC
-from cluster.gateway.auth.tokens import Caller, bearer
+from cluster.gateway.auth.tokens import bearer
 from cluster.gateway.jobs.sse import EVENTS
-from cluster.gateway.parsing.request_parser import ParsedRequest, RequestParser
+from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import JSON, Reply, line_reply
 from cluster.gateway.routes.callback_key import CallbackKeyRoute
 from cluster.gateway.routes.connect import ConnectRoute
@@ -46,6 +46,7 @@ class Api:
 
     def __init__(self, context: RouteContext) -> None:
         self._context = context
+        self._files = FileRoutes(context)
         self._reader = RequestParser(
             context.access,
             context.settings,
@@ -53,12 +54,13 @@ class Api:
             context.limits_max,
             context.callbacks.refusal,
             context.offload,
+            self._files.complete,
         )
-        self._files = FileRoutes(context)
-        self._job_routes = JobRoutes(context, self._reader, self._files.complete)
+        self._job_routes = JobRoutes(context, self._reader)
         self._job_log = JobLogRoute(context)
         self._callback_key = CallbackKeyRoute(context)
-        self._connect = ConnectRoute(context, SocketSessions(context, CONNECT, bearer), self._read_message)
+        sessions = SocketSessions(context, CONNECT, bearer)
+        self._connect = ConnectRoute(context, sessions, self._reader.read_message)
         context.callbacks.describe.append(self._job_routes.describe)
 
     def routes(self) -> Iterable[Route]:
@@ -73,15 +75,12 @@ class Api:
         With an `Idempotency-Key` the job is stored, and goes on when its client disconnects, as the key means
         that the client may come back. Without one a disconnect cancels the job.
         """
-        sent = await self._files.complete(request, await self._reader.read(request))
+        sent = await self._reader.read(request)
         if preferred(request, JSON, EVENTS) == EVENTS:
             return await self._job_routes.run_streaming(request, attrs.evolve(sent, progress=True))
         if sent.key:
             return await self._job_routes.run(request, sent)
         return json_reply(await self._context.run(sent.program, sent.options), self._context.node.view)
-
-    async def _read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
-        return await self._files.complete(request, await self._reader.read_message(request, caller, body))
 
     @route("GET", "/v1/runtimes", "getRuntimes", Runtimes, to=PUBLIC)
     async def runtimes(self, _request: Request) -> Reply:

@@ -32,7 +32,7 @@ from cluster.core.jobs.gateway.refusals import refuse_slow_uploads
 from cluster.core.jobs.gateway.timing import add_transfer_time, request_timeout_s
 from cluster.gateway.capacity import SlotCount
 from cluster.gateway.core_bridge import CoreBridge, JobResponse, Placement, SubmitOptions, ignore_cancellation
-from cluster.gateway.semaphore import ByteSemaphore
+from cluster.gateway.semaphore import FairSemaphore
 from cluster.gateway.server.offloader import Offloader, weigh_program
 from cluster.gateway.sharding.preparations import Preparations
 from cluster.gateway.sharding.progress import JoinedProgress
@@ -126,7 +126,7 @@ class ShardingSubmitter:
         self.contents = contents
         self.offloader = offloader
         self.deadline_s = deadline_s
-        self.upload_budget = ByteSemaphore(CONTENTS_BYTES)
+        self.upload_budget = FairSemaphore(lambda: CONTENTS_BYTES)
         self.transfers = TransferTable(clock)
         self.uploads_in_use = Counter[str]()
         """The hashes that unfinished programs name: a worker may still ask for their bytes."""
@@ -544,7 +544,7 @@ class _Submission:
                 self._finish(JobResult(Verdict.INTERNAL_ERROR, text))
 
         shard.transfer = self._owner.transfers.begin(self._identify(shard), self._list_copies(shard, missing))
-        acquired = self._owner.upload_budget.acquire(size)
+        acquired = self._owner.upload_budget.acquire(weight=size)
         shard.abandon = acquired.cancel
         acquired.addCallback(read).addCallbacks(found, lost)
 

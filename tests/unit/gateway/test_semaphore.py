@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from twisted.internet.defer import CancelledError
 
-from cluster.gateway.semaphore import ByteSemaphore, FairSemaphore
+from cluster.gateway.semaphore import FairSemaphore
 from tests.support.deferreds import failure_result_of
 
 
 def test_cancelling_the_first_waiter_admits_the_next_one_that_fits() -> None:
-    semaphore = ByteSemaphore(10)
-    semaphore.acquire(6)
-    large, small, last = semaphore.acquire(8), semaphore.acquire(4), semaphore.acquire(1)
+    semaphore = FairSemaphore(lambda: 10)
+    semaphore.acquire(weight=6)
+    large, small, last = semaphore.acquire(weight=8), semaphore.acquire(weight=4), semaphore.acquire(weight=1)
     assert not small.called, "it must not overtake"
     large.cancel()
     failure_result_of(large, CancelledError)
@@ -19,9 +19,9 @@ def test_cancelling_the_first_waiter_admits_the_next_one_that_fits() -> None:
 
 
 def test_a_request_above_the_capacity_is_clamped() -> None:
-    semaphore = ByteSemaphore(10)
-    semaphore.acquire(1)
-    huge = semaphore.acquire(99)
+    semaphore = FairSemaphore(lambda: 10)
+    semaphore.acquire(weight=1)
+    huge = semaphore.acquire(weight=99)
     assert not huge.called
     semaphore.release(1)
     assert (huge.called, semaphore.held) == (True, 10)

@@ -88,7 +88,7 @@ def test_failing_jobs_count_although_the_probes_succeed(monitor, lanes, clock):
         assert monitor.status().error == "full"
 
 
-def test_a_missing_upload_is_no_failure_of_the_store(monitor):
+def test_a_missing_upload_is_no_failure_of_the_store(monitor, lanes):
     found = []
     lanes.do(lambda database: database.read_files(["0" * 64])).addCallback(found.extend)
     assert (found, monitor.status().ok) == ([None], True)
