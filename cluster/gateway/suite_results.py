@@ -1,8 +1,6 @@
-"""Sums up a result: its points, and its unit tests and output for interfaces that know only one run."""
+"""Sums up a result: its points, and its output for interfaces that know only two streams."""
 
 from __future__ import annotations
-
-from collections.abc import Iterable
 
 import msgspec
 from msgspec import UNSET, UnsetType
@@ -10,7 +8,7 @@ from msgspec import UNSET, UnsetType
 from cluster.api.protection import explain
 from cluster.api.schemas import UnverifiedReason
 from cluster.wire.interleaving import merge_output
-from cluster.wire.jobs import JobResult, Refusal, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import JobResult, Run, Verdict
 
 
 def points_of(outcome: JobResult) -> tuple[float | UnsetType | None, float | UnsetType]:
@@ -41,38 +39,6 @@ def list_reasons(outcome: JobResult) -> tuple[UnverifiedReason, ...] | UnsetType
         UnverifiedReason(**msgspec.structs.asdict(reason), message=explain(reason))
         for reason in outcome.unverified
     )
-
-
-def as_run(result: JobResult | Refusal) -> JobResult | Refusal:
-    """Return the result of unit tests as that of a program that prints them, and fails if one of them does.
-
-    The drop-in interfaces know no unit tests, and get them where a program has nothing else to run.
-    """
-    if isinstance(result, Refusal) or result.runs or not result.unit_tests:
-        return result
-    verdict = Verdict.RUNTIME_ERROR if result.verdict is Verdict.TESTS_FAILED else result.verdict
-    is_explained = verdict is Verdict.OK or any(
-        test.verdict not in {TestVerdict.PASSED, TestVerdict.SKIPPED} for test in result.unit_tests
-    )
-    run = Run(
-        verdict,
-        message=result.message,
-        stdout=tests_text(result.unit_tests).encode(errors="replace"),
-        stderr=b"" if is_explained else f"{result.message}\n".encode(errors="replace"),
-        exit_code=int(verdict is not Verdict.OK),
-        wall_s=sum(test.wall_s for test in result.unit_tests),
-    )
-    return msgspec.structs.replace(result, verdict=verdict, runs=(run,))
-
-
-def tests_text(tests: Iterable[UnitTest]) -> str:
-    """Return unit tests as people read them: a line for each, and below it how it failed."""
-    lines = []
-    for test in tests:
-        lines.append(f"{test.verdict.value}: {test.test_class}.{test.name}")
-        if test.message and test.verdict is not TestVerdict.PASSED:
-            lines.extend(f"    {line}" for line in test.message.splitlines())
-    return "\n".join((*lines, ""))
 
 
 def printed_output(run: Run) -> bytes:

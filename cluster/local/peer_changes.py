@@ -33,7 +33,7 @@ def find_running_node(cluster: LocalCluster) -> str:
     Raises:
         Unavailable: no node runs.
     """
-    running = _list_running(cluster)
+    running = list(cluster.pids())
     if not running:
         raise Unavailable("no node runs: `javacluster up` starts them")
     return cluster.http_url(running[0])
@@ -79,16 +79,12 @@ def _check_ids(cluster: LocalCluster, ids: Collection[int]) -> None:
             raise ConfigError(f"the peers of a local cluster have the ids 1 to {PEERS_MAX}")
 
 
-def _list_running(cluster: LocalCluster) -> list[int]:
-    return [process.id for process in cluster.processes() if process.pid]
-
-
 def _reload_members(cluster: LocalCluster, voters: VotersInfo, leaving: Collection[int] = ()) -> None:
     """Let the running nodes use the layout's peers, and prepare the stopped ones for them.
 
     A peer that is `leaving` may be hung, so nothing waits for it.
     """
-    running = _list_running(cluster)
+    running = list(cluster.pids())
     for node in cluster.layout.ids():
         if node not in running:
             if voters.stamped and cluster.config_file(node).exists():

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from cluster import client
 from cluster.core.membership.node_metadata import PREPARING
-from cluster.errors import EnvironmentFault, RemoteProtocolError, Unavailable
+from cluster.errors import EnvironmentFault, Unavailable
 from cluster.local.cluster import ASK_S, LOOK_S, LocalCluster
 from cluster.local.processes import wait_until
 from cluster.local.start_watch import StartWatch
@@ -52,9 +51,7 @@ def wait_until_started(
     def _settled(node: int, *, quorum: bool) -> bool:
         lacks.pop(node, None)
         leaderless.pop(node, None)
-        try:
-            own = client.look(cluster.http_url(node))
-        except (Unavailable, RemoteProtocolError):
+        if (own := cluster.look(node)) is None:
             watch.hear(node, None)
             return False
         row = own.node(node)

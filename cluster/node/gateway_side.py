@@ -13,7 +13,7 @@ from twisted.internet.defer import Deferred
 
 from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig
-from cluster.config.tokens import OWNER_FILE, ensure_owner_token
+from cluster.config.tokens import OWNER_FILE
 from cluster.core.events import FaultChanged, LayoutObserved, ProgramScan
 from cluster.gateway.auth.access import Access
 from cluster.gateway.capacity import SlotCount, count_cores
@@ -55,7 +55,6 @@ class GatewaySide:
         self._access = access
         self._node = node
         if not config.gateway.tokens_file:  # `cluster.client.owner` finds the token among the open files
-            ensure_owner_token(Path(config.state_directory))
             descriptor = os.open(Path(config.state_directory, OWNER_FILE), os.O_RDONLY)
             cleanups.append(("owner", lambda: os.close(descriptor)))
         self._context = create_gateway_context(

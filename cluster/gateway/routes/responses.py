@@ -32,7 +32,7 @@ from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hints, format_first
 from cluster.gateway.problems import JSON, PROBLEM, TEXT, BodyChunks, Reply, encode_line, format_retry_after
 from cluster.gateway.server.body_stream import LARGE, chunks_of, text_of, with_runs
-from cluster.gateway.suite_results import list_reasons, points_of, tests_text
+from cluster.gateway.suite_results import list_reasons, points_of
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 from cluster.wire.traces import Trace
 
@@ -123,8 +123,6 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
         if result.reason is RefusalReason.UNSUPPORTED:
             status = HTTPStatus.BAD_REQUEST  # as for all that is wrong with a program here
         return Reply(status, f"{result.reason.value}: {result.message}\n".encode(), TEXT, headers)
-    if result.unit_tests:
-        return Reply(status, (tests_text(result.unit_tests) + hint).encode(errors="replace"), TEXT, headers)
     run = _decisive_run(result)
     if truncated := _truncated(run):
         headers["X-Output-Truncated"] = truncated

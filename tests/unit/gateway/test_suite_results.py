@@ -7,9 +7,8 @@ from typing import Any
 
 import pytest
 
-from cluster.gateway.compat.jobe.translate import result_of as jobes_result_of
 from cluster.gateway.core_bridge import JobResponse
-from cluster.gateway.routes.responses import job_reply, json_reply
+from cluster.gateway.routes.responses import json_reply
 from cluster.wire.jobs import JobResult, Run, TestVerdict, UnitTest, Unverified, UnverifiedKind, Verdict
 
 RIGHT = Run(Verdict.OK, name="a", points=2.0, points_max=2.0)
@@ -76,14 +75,6 @@ def test_unit_tests_and_what_was_left_out() -> None:
         "points_max": 3.0,
     }
     assert not {"left_out", "unit_tests"} & told(JobResult(Verdict.OK, runs=(RIGHT,))).keys()
-
-
-def test_interfaces_without_unit_tests_get_them_as_text() -> None:
-    answered = JobResponse("j", JobResult(Verdict.TESTS_FAILED, unit_tests=(PASSED, FAILED)))
-    text = "passed: T.a()\nfailed: T.b()\n    expected: <1> but was: <2>\n"
-    reply = job_reply(answered)
-    assert (reply.status, reply.body.decode()) == (400, text)
-    assert jobes_result_of(answered).stdout == text
 
 
 def test_unverified_tells_no_reason_from_no_analysis() -> None:

@@ -24,7 +24,7 @@ from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.problems import BadRequest, HttpProblem
 from cluster.gateway.server.body_stream import CHUNK_BYTES
-from cluster.gateway.suite_results import as_run, printed_output
+from cluster.gateway.suite_results import printed_output
 from cluster.limits import Limits
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
@@ -202,7 +202,7 @@ def limits_of(parameters: Mapping[str, Any], default: Limits, limits_max: Limits
 
 def result_of(response: JobResponse) -> RunResponse:
     """Translate a response into the result that Jobe would give."""
-    result = as_run(response.result)
+    result = response.result
     if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
         return RunResponse(response.job or None, COMPILATION_ERROR, cmpinfo=result.message)
     if isinstance(result, Refusal) or result.host_fault == HostFault.STARVED:

@@ -13,7 +13,7 @@ from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0.attributes import KB, Submission, encoded, language_name
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.server.body_stream import CHUNK_BYTES
-from cluster.gateway.suite_results import as_run, merged_output, printed_output
+from cluster.gateway.suite_results import merged_output, printed_output
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 
 IN_QUEUE, PROCESSING, ACCEPTED, WRONG_ANSWER, TIME_LIMIT, COMPILATION_ERROR = range(1, 7)
@@ -82,7 +82,7 @@ class Ended(msgspec.Struct, frozen=True, kw_only=True):
 
 def ended_of(response: JobResponse, submission: Submission) -> Ended:
     """Translate a response into the result that Judge0 would give."""
-    result = as_run(response.result)
+    result = response.result
     if isinstance(result, Refusal) and result.reason is RefusalReason.UNSUPPORTED:
         return Ended(status=COMPILATION_ERROR, compile_output=result.message.encode())
     if isinstance(result, Refusal):

@@ -152,13 +152,13 @@ class _Output:
             yield self._data(event.stream, text)
 
     def finish(self, response: JobResponse, version: str) -> Iterator[dict[str, Any]]:
-        """Yield what only the result has (compile errors, the value of `run()`, unit tests), and the exit."""
+        """Yield what only the result has (compile errors, the value of `run()`), and the exit."""
         result = response.result
         if piston.is_unfinished(result):
             raise BadRequest(result.message or "the cluster could not run it: try again")
         run = piston.execution_of(response, version).run
         if run.status == "XX":
-            raise BadRequest(run.message)
+            raise BadRequest(run.message or run.status)
         for stream, text in ((Stream.STDOUT, run.stdout), (Stream.STDERR, run.stderr)):
             if rest := text[self._sent[stream] :]:
                 yield self._data(stream, rest)

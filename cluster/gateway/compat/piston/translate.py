@@ -20,7 +20,7 @@ from cluster.gateway.parsing.ignored_input import Ignored, report_unknown
 from cluster.gateway.parsing.json_body import JsonLimitError, parse_json
 from cluster.gateway.parsing.run_request import default_wall_s
 from cluster.gateway.problems import BadRequest
-from cluster.gateway.suite_results import as_run, merged_output, printed_output
+from cluster.gateway.suite_results import merged_output, printed_output
 from cluster.limits import Limits, written
 from cluster.source.declarations import read_declarations
 from cluster.text_files import json_of
@@ -236,7 +236,7 @@ def execution_of(response: JobResponse, version: str) -> Execution:
 
     `version` is that of the JDK where the response does not report it.
     """
-    result = as_run(response.result)
+    result = response.result
     assert isinstance(result, JobResult)  # noqa: S101 (for the type checker: refusals are statuses)
     compilation = result.compilation or Compilation()
     version = compilation.java or version

@@ -116,7 +116,7 @@ def test_eviction_does_not_scan_other_jobs(largest_has_results: bool) -> None:
         steps: list[None] = []
         jobs.engine._db.set_progress_handler(lambda: steps.append(None), 1)
         assert isinstance(add(jobs, job("new", "new"))[0], JobRecord)
-        assert jobs.store.totals().pending + jobs.store.totals().ended == jobs_max
+        assert jobs.totals().pending + jobs.totals().ended == jobs_max
         return len(steps)
 
     assert count_steps(400) < 1.2 * count_steps(40)

@@ -126,7 +126,7 @@ def test_pending_jobs_are_never_evicted_and_leave_capacity_for_others(jobs: JobS
     (large,) = add(jobs, job("large", "c", size=300_000))
     assert isinstance(large, Rejection)
     assert len(claim(jobs)) == 31
-    assert (jobs.store.totals().pending, jobs.store.totals().ended) == (31, 0)
+    assert (jobs.totals().pending, jobs.totals().ended) == (31, 0)
 
 
 def test_deleted_job_leaves_a_tombstone_with_its_key(jobs: JobStore) -> None:

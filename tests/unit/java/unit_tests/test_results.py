@@ -13,7 +13,6 @@ import pytest
 from cluster.api.points import DEFAULT_POINTS, points_of
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
-from cluster.gateway.suite_results import as_run
 from cluster.java.unit_tests.events import Ended, Found, Listed, RunFinished, decode
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.results import (
@@ -27,7 +26,7 @@ from cluster.java.unit_tests.results import (
 from cluster.java.unit_tests.running import outcome_of
 from cluster.java.vm.protocol import DeclaredTest
 from cluster.limits import FRAME_MAX
-from cluster.wire.jobs import Compilation, JobResult, Run, TestVerdict, UnitTest, Verdict
+from cluster.wire.jobs import Compilation, JobResult, Run, TestVerdict, Verdict
 
 EXITED = Run(Verdict.OK, exit_code=0, stdout=b"last words", wall_s=0.5)
 KILLED = Run(Verdict.SIGNALLED, message="it died of SIGKILL", signal=SIGKILL)
@@ -294,14 +293,6 @@ def test_tests_beyond_the_limit_do_not_pass_unseen():
     outcome = outcome_of(Compilation(), Placed({}, (), ("A",)), results)
     assert outcome.verdict is Verdict.TESTS_FAILED
     assert outcome.message.startswith(f"only {TESTS_MAX} tests fit")
-
-
-def test_drop_in_interfaces_show_a_compile_error_that_no_test_reached():
-    passed = UnitTest("A", "a()", "a()", TestVerdict.PASSED)
-    (run,) = as_run(
-        JobResult(Verdict.TESTS_FAILED, "does not compile: A.java:1: no", unit_tests=(passed,))
-    ).runs
-    assert (run.exit_code, run.stderr) == (1, b"does not compile: A.java:1: no\n")
 
 
 def pass_all(scene, **fields):
