@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import operator
 import re
 from itertools import groupby
 
@@ -51,10 +52,13 @@ def truncate_middle(text: str, limit: int) -> str:
 
 
 def _without_repeats(text: str) -> str:
-    lines = []
-    for line, same in groupby(text.splitlines(keepends=True)):
-        count = sum(1 for _one in same)
-        lines.append(line if count < _REPEATS else f"{line}[... the same line {count - 1} more times ...]\n")
-        if 1 < count < _REPEATS:
-            lines.append(line * (count - 1))
-    return "".join(lines)
+    lines = text.splitlines(keepends=True)
+    if not any(map(operator.eq, lines, lines[_REPEATS - 1 :])):  # the usual case, without a loop in Python
+        return text
+    kept = []
+    for line, same in groupby(lines):
+        count = len(list(same))
+        kept.append(
+            line * count if count < _REPEATS else f"{line}[... the same line {count - 1} more times ...]\n"
+        )
+    return "".join(kept)
