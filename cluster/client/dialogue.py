@@ -7,13 +7,14 @@ import selectors
 import ssl
 import threading
 from collections.abc import Iterator
+from itertools import takewhile
 from pathlib import Path
 from typing import Any, Self
 
-from cluster.api.interactive import Output, Restarted, Waiting
+from cluster.api.interactive import Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import CONNECT_S, Call
-from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
+from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol, read_output
 from cluster.client.errors import NO_RESPONSE, Unreachable
 from cluster.client.owner import authorize
 from cluster.client.proxy import find_proxy
@@ -57,18 +58,15 @@ class Dialogue:
             Unavailable: the cluster could not finish the program, or the connection was lost.
             JobError: the gateway refused the input.
         """
-        protocol = self._protocol
         while True:
             with self._lock:
-                event = protocol.next_event()
-            if event is not None:
-                yield event
-            elif protocol.error is not None:
-                raise protocol.error
-            elif protocol.ended:
-                return
-            else:
+                event = self._protocol.next_event()
+                if event is None and self._protocol.ended:
+                    return
+            if event is None:
                 self._receive()
+            else:
+                yield event
 
     def read(self) -> str:
         """Return the output of both streams until the program waits for input or ends.
@@ -77,15 +75,8 @@ class Dialogue:
             Unavailable: the cluster could not finish the program, the connection was lost, or the program
                 was restarted without its earlier input.
         """
-        output = bytearray()
-        for event in self:
-            if isinstance(event, Waiting):
-                break
-            if isinstance(event, Restarted):
-                raise Unavailable(event.reason)
-            if isinstance(event, Output):
-                output += event.data
-        return output.decode(errors="replace")
+        events = takewhile(lambda event: not isinstance(event, Waiting), self)
+        return b"".join(map(read_output, events)).decode(errors="replace")
 
     def send(self, data: str | bytes) -> None:
         """Send standard input; no line end is added. After the program's end, it has no effect."""

@@ -37,6 +37,13 @@ class _Typed(msgspec.Struct):
     type: str
 
 
+def read_output(event: DialogueEvent) -> bytes:
+    """Return the output in an event. A restart is an error for a reader whose input was discarded."""
+    if isinstance(event, api.Restarted):
+        raise Unavailable(event.reason)
+    return event.data if isinstance(event, api.Output) else b""
+
+
 class DialogueProtocol:
     """Turns received bytes into events, and input into bytes to send.
 
@@ -73,7 +80,7 @@ class DialogueProtocol:
     def receive(self, data: bytes) -> bytes:
         """Take received bytes, or none at the end of the connection; return the bytes to send."""
         replies = bytearray()
-        if self.result is not None or self.error is not None:
+        if self.ended:
             return b""
         try:
             if not data and self._rejection is None:
@@ -99,13 +106,19 @@ class DialogueProtocol:
             self.started = True
 
     def next_event(self) -> DialogueEvent | None:
-        """Take the next event, if there is one; `Waiting` is skipped if more input was sent since."""
+        """Take the next event, if there is one; `Waiting` is skipped if more input was sent since.
+
+        Raises:
+            ClusterError: the dialogue has failed, and all its events are taken.
+        """
         while self.events:
             event = self.events.popleft()
             if not isinstance(event, api.Waiting) or (
                 event.input_bytes >= self._input_bytes and not self._input_ended
             ):
                 return event
+        if self.error is not None:
+            raise self.error
         return None
 
     def encode_input(self, data: str | bytes) -> Iterator[bytes]:

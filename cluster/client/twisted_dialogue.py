@@ -9,11 +9,11 @@ from twisted.internet.protocol import Protocol, connectionDone
 from twisted.protocols.policies import TimeoutMixin
 from twisted.python.failure import Failure
 
-from cluster.api.interactive import Output, Restarted, Waiting
+from cluster.api.interactive import Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import Call
-from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol
-from cluster.client.errors import Unreachable
+from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol, read_output
+from cluster.client.errors import NO_RESPONSE, Unreachable
 from cluster.errors import Unavailable
 
 # mypy: allow-untyped-calls
@@ -82,7 +82,7 @@ class TwistedDialogue(Protocol, TimeoutMixin):
         self._notify()
 
     def timeoutConnection(self) -> None:
-        self._protocol.fail(Unreachable(self._url, "no response in time"))
+        self._protocol.fail(Unreachable(self._url, NO_RESPONSE))
         self.transport.abortConnection()
 
     def connectionLost(self, reason: Failure = connectionDone) -> None:
@@ -95,17 +95,12 @@ class TwistedDialogue(Protocol, TimeoutMixin):
     async def _receive(self) -> DialogueEvent | None:
         while (event := self._protocol.next_event()) is None and not self._protocol.ended:
             await self._changed()
-        if event is None and self._protocol.error is not None:
-            raise self._protocol.error
         return event
 
     async def _read(self) -> str:
         output = bytearray()
         while (event := await self._receive()) is not None and not isinstance(event, Waiting):
-            if isinstance(event, Restarted):
-                raise Unavailable(event.reason)
-            if isinstance(event, Output):
-                output += event.data
+            output += read_output(event)
         return output.decode(errors="replace")
 
     def _changed(self) -> Deferred[None]:
