@@ -236,9 +236,9 @@ def show_help(ctx: click.Context, words: tuple[str, ...]) -> None:
 def _warn_of_ignored(file: Path, tokens_file: str) -> None:
     """Name the values without an effect in a valid node.yml and its tokens. They don't stop a node."""
     from cluster.config import ignored_limits, tokens
-    from cluster.config.yaml import warn_of_repeated_keys
+    from cluster.config.yaml import read_file, warn_of_repeated_keys
 
-    text = file.read_text(encoding="utf-8")
+    text = read_file(file)
     for warning in (*ignored_limits(text), *warn_of_repeated_keys(text)):
         click.echo(f"{file}: warning: {warning}", err=True)
     for warning in tokens.list_warnings(Path(tokens_file)) if tokens_file else ():

@@ -23,7 +23,7 @@ import yaml
 from msgspec import Meta
 
 from cluster.config.schema_errors import faults
-from cluster.config.yaml import read_yaml, warn_of_repeated_keys, with_lines
+from cluster.config.yaml import read_file, read_yaml, warn_of_repeated_keys, with_lines
 from cluster.errors import ConfigError
 from cluster.limits import SHARE_MAX, TENANT_MAX
 
@@ -139,14 +139,12 @@ def load(path: Path) -> tuple[Token, ...]:
         ConfigError: the file can't be read, or see `parse`.
     """
     try:
-        text = path.read_text(encoding="utf-8")
-    except FileNotFoundError as error:
+        text = read_file(path)
+    except ConfigError as error:
+        if not isinstance(error.__cause__, FileNotFoundError):
+            raise
         command = f"javacluster keys token NAME --file {path}"
         raise ConfigError(f"{path}: there is no such file: `{command}` makes it") from error
-    except OSError as error:
-        raise ConfigError(f"{path}: can't be read: {error.strerror}") from error
-    except UnicodeDecodeError as error:
-        raise ConfigError(f"{path}: {error}") from error
     try:
         return parse(text)
     except ConfigError as error:
@@ -157,9 +155,8 @@ def load(path: Path) -> tuple[Token, ...]:
 def list_warnings(path: Path) -> list[str]:
     """Describe the values in the file that have no effect; nothing if `load` would refuse it."""
     try:
-        text = path.read_text(encoding="utf-8")
-        parse(text)
-    except (OSError, UnicodeDecodeError, ConfigError):
+        parse(text := read_file(path))
+    except ConfigError:
         return []
     return [f"{path}: warning: {warning}" for warning in warn_of_repeated_keys(text)]
 

@@ -50,6 +50,15 @@ def test_check_config_accepts_repeated_keys_with_a_warning(tmp_path):
     assert "tokens.yml: warning: $.tokens: the key is in line 1 and" in ran.stderr
 
 
+def test_check_config_reads_files_in_utf_16(tmp_path):
+    document = node_document(listen="::", gateway={"tokens_file": "tokens.yml", "allow_plain_http": True})
+    (tmp_path / "node.yml").write_text(yaml.safe_dump(document), "utf-16")
+    (tmp_path / "tokens.yml").write_text("tokens: [lost]\ntokens: []\n", "utf-16")
+    ran = invoke("check-config", str(tmp_path / "node.yml"))
+    assert ran.exit_code == 0
+    assert "tokens.yml: warning: $.tokens: the key is in line 1 and" in ran.stderr
+
+
 def test_every_summary_fits_in_80_columns() -> None:
     for command in ([], ["keys"]):
         ran = CliRunner().invoke(main, [*command, "--help"], terminal_width=80)
