@@ -78,6 +78,9 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         Map<String, String> settings = readSettings();
         boolean isPlain = Launchers.isPlain(settings.keySet());
         try {
+            if (protection.isSealed) {
+                protection.guard(Path.of(arguments[0].substring(1)), select(arguments, '~'));
+            }
             if (protection.isSealed && (!isPlain || protection.namesTimers || !select(arguments, '$').isEmpty())) {
                 TimerClasses.initialise();
                 Junit4Timeout.patch();
