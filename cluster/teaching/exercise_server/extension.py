@@ -22,7 +22,6 @@ from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.lti.service import Lti
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.routes.acceptance_routes import AcceptanceRoutes
-from cluster.teaching.exercise_server.routes.attachment_route import AttachmentRoute
 from cluster.teaching.exercise_server.routes.authoring_routes import AuthoringRoutes
 from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
 from cluster.teaching.exercise_server.routes.course_routes import CourseRoutes
@@ -36,7 +35,6 @@ from cluster.teaching.exercise_server.routes.page_routes import PACKAGE, PageRou
 from cluster.teaching.exercise_server.routes.regrade_routes import RegradeRoutes
 from cluster.teaching.exercise_server.routes.student_routes import StudentRoutes
 from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
-from cluster.teaching.exercise_server.routes.term_routes import TermRoutes
 from cluster.teaching.exercise_server.routes.trials import TrialRoutes
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.queue import ATTEMPT_WAITS, AttemptQueue
@@ -48,6 +46,11 @@ from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.service.unreachable import UnreachableData
 from cluster.telemetry.metrics import Reading
 from cluster.telemetry.readings import exercise_readings, quota_readings
+
+_TEACHER_ROUTES = (
+    *(TeacherRoutes, AuthoringRoutes, OwnerRoutes, FolderDraftRoutes, GradebookRoutes),
+    *(RegradeRoutes, CourseRoutes, ClassRoutes, AcceptanceRoutes, LinkRoutes),
+)
 
 
 class Exercises(Extension):
@@ -63,26 +66,12 @@ class Exercises(Extension):
         self.students = Students(context)
         self.queue = AttemptQueue(context, self.catalog, self.runner, self.students)
         self._teachers = Teachers(context, self.students)
-        publisher = TeacherRoutes(context, self._teachers, self.students, self.catalog)
-        readers = Readers(context)
-        authoring = AuthoringRoutes(context, self._teachers, publisher, self.runner, readers)
-        self._teacher_routes = (
-            publisher,
-            authoring,
-            OwnerRoutes(context, self._teachers, self.students, readers),
-            FolderDraftRoutes(context, self._teachers),
-            GradebookRoutes(context, self._teachers, self.students, self.catalog),
-            RegradeRoutes(context, self._teachers, self.queue),
-            CourseRoutes(context, self._teachers, self.students),
-            TermRoutes(context, self._teachers),
-            ClassRoutes(context, self._teachers),
-            AcceptanceRoutes(context, self._teachers, self.queue),
-            LinkRoutes(context, self._teachers, self.students),
-        )
+        readers = Readers(context), Readers(context)
+        services = context, self._teachers, self.students, self.catalog, self.runner, self.queue, *readers
+        self._teacher_routes = [kind(*services) for kind in _TEACHER_ROUTES]
         self._trials = TrialRoutes(context, self.students, self.catalog, self.runner)
         self._student_routes = (
             StudentRoutes(context, self.students, self.catalog, self.runner, self.queue),
-            AttachmentRoute(self.students, self.catalog),
             DraftRoutes(context, self.students, self.catalog),
         )
         self.lti = Lti(context, fetch)
@@ -91,8 +80,7 @@ class Exercises(Extension):
         self._quota = QuotaMonitor(context, self._unreachable)
         self.services = (
             self.students.first_arrivals,
-            readers,
-            authoring.checkers,
+            *readers,
             self.queue,
             sweeper,
             self.lti.sender,

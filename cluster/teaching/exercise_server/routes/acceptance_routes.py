@@ -14,17 +14,16 @@ from cluster.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.api.schema_errors import quoted
 from cluster.api.times import format_time
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
-from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT, Rendering
+from cluster.teaching.exercise_server.routes.endpoints import Rendering, TeacherEndpoints
+from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT
 from cluster.teaching.exercise_server.service import unsubmitted
 from cluster.teaching.exercise_server.service.documents import parse_number
-from cluster.teaching.exercise_server.service.queue import AttemptQueue
 from cluster.teaching.exercise_server.service.rules import count_left
 from cluster.teaching.exercise_server.service.standings import Standing, read_standing
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, Teachers, refuse_archived
+from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
 from cluster.teaching.exercise_server.store import attempts, drafts, exercises
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
 from cluster.teaching.exercise_server.store.quota import has_room
@@ -36,13 +35,8 @@ PUNCTUAL_DRAFT = f"{STUDENT_DRAFT}/punctual"
 _Finder = Callable[[Scope, int], tuple[Standing, DraftRecord]]
 
 
-class AcceptanceRoutes:
+class AcceptanceRoutes(TeacherEndpoints):
     """The endpoints."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers, queue: AttemptQueue) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._queue = queue
 
     @route("GET", STUDENT_DRAFT, "getDraft", ReviewedDraft, to=TEACHERS)
     async def show(self, request: Request, exercise: str, student: str) -> Reply:
@@ -84,9 +78,7 @@ class AcceptanceRoutes:
             reviewed = ReviewedDraft(draft.revision, draft.time, files, warnings)
             return len(draft.data), lambda: line_reply(reviewed)
 
-        return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
-        )
+        return await self._render(request, teacher, exercise, read)
 
     async def _accept_draft(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
         """Store a student's draft as an attempt with the draft's time, whatever the rules allow now."""

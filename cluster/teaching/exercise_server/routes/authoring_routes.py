@@ -18,20 +18,16 @@ from cluster.api.schemas import Asked
 from cluster.errors import ConfigError
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import correlation_of
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
-from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.readers.programs import CheckPrograms
 from cluster.teaching.exercise_server.routes.declarations import describe_publication
-from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
+from cluster.teaching.exercise_server.routes.teacher_routes import Publisher
 from cluster.teaching.exercise_server.service.authors import check_revision, name_revision
-from cluster.teaching.exercise_server.service.runner import Runner
-from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
@@ -43,23 +39,8 @@ ZIP = "application/zip"
 _PUBLISHED = describe_publication(api.PublishedFolder)
 
 
-class AuthoringRoutes:
-    """The endpoints. Checks have readers of their own, so that no short task waits for one."""
-
-    def __init__(
-        self,
-        context: RouteContext,
-        teachers: Teachers,
-        publisher: TeacherRoutes,
-        runner: Runner,
-        readers: Readers,
-    ) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._publisher = publisher
-        self._runner = runner
-        self._readers = readers
-        self.checkers = Readers(context)
+class AuthoringRoutes(Publisher):
+    """The endpoints."""
 
     @route("GET", api.AUTHORING, "getAuthoringLimits", api.AuthoringLimits)
     async def show_limits(self, request: Request) -> Reply:
@@ -91,7 +72,7 @@ class AuthoringRoutes:
         else:
             raise invalid("$.template", f"must be one of {', '.join(KINDS)}")
         opened = await self._readers.perform(teacher.tenant, task, api.OpenedFolder)
-        self.checkers.prepare_check()
+        self._checkers.prepare_check()
         return await self._context.offload(request, MIB, partial(line_reply, opened))
 
     @route("POST", api.SETTINGS, "changeSettings", api.SettingsText, api.SettingsChange)
@@ -130,7 +111,7 @@ class AuthoringRoutes:
         await self._teachers.transact(check_stored, Lane.REPORTS)
         options = SubmitOptions(tenant=teacher.tenant, correlation=correlation_of(request))
         programs = CheckPrograms(self._context, self._runner, options)
-        checked = await self.checkers.perform(
+        checked = await self._checkers.perform(
             teacher.tenant, messages.CheckFolder(asked.folder), messages.CheckedFolder, programs.supply
         )
         if len(checked.content) > (size_max := CONTENT_REQUESTS * self._context.settings.request_bytes):
@@ -139,7 +120,7 @@ class AuthoringRoutes:
         publication = Publication(
             asked.name, checked.content, asked.rules, (), asked.course, asked.dry_run, asked.course_id
         )
-        exercise = await self._publisher.store_version(request, teacher, publication, check_earlier)
+        exercise = await self.store_version(request, teacher, publication, check_earlier)
         revision = asked.revision if asked.dry_run else name_revision(exercise.id, exercise.version)
         status = HTTPStatus.OK if asked.dry_run or asked.revision else HTTPStatus.CREATED
         published = api.PublishedFolder(exercise, revision, checked.report)

@@ -6,11 +6,11 @@ from twisted.web.server import Request
 
 from cluster.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
 from cluster.gateway.problems import Reply, invalid, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
+from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
 from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENTS
 from cluster.teaching.exercise_server.service.adoption import adopt, find_extent
 from cluster.teaching.exercise_server.service.departures import (
@@ -20,19 +20,15 @@ from cluster.teaching.exercise_server.service.departures import (
     resolve_ids,
 )
 from cluster.teaching.exercise_server.service.preview import open_change
-from cluster.teaching.exercise_server.service.teachers import Scope, Teacher, Teachers, refuse_archived
+from cluster.teaching.exercise_server.service.teachers import Scope, Teacher, refuse_archived
 from cluster.teaching.exercise_server.store import courses, rosters
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import Admission
 
 
-class ClassRoutes:
+class ClassRoutes(TeacherEndpoints):
     """The endpoints."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers) -> None:
-        self._jobs = context.jobs
-        self._teachers = teachers
 
     @route(
         "PATCH",
@@ -49,7 +45,7 @@ class ClassRoutes:
         An archived course allows only erasure.
         """
         teacher, asked = await self._teachers.read(request, StudentsChange)
-        local = self._jobs.now()
+        local = self._context.jobs.now()
 
         def find_ids(engine: Engine, record: CourseRecord) -> set[str]:
             known = list_ids(engine.execute, record)
@@ -121,4 +117,4 @@ class ClassRoutes:
         return line_reply(change)
 
     def _create_planner(self, engine: Engine, teacher: Teacher) -> ErasurePlanner:
-        return ErasurePlanner(engine, teacher, self._jobs.requests.uploads_in_use)
+        return ErasurePlanner(engine, teacher, self._context.jobs.requests.uploads_in_use)

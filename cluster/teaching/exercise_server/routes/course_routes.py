@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Container
 from functools import partial
 from http import HTTPStatus
+from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import attrs
 from msgspec import UNSET
@@ -18,20 +19,24 @@ from cluster.api.gradebook import (
     OWN_COURSE,
     Course,
     CourseAsked,
+    CourseChange,
+    CourseCopy,
+    CourseCopyAsked,
     CourseList,
     CourseStudent,
     CourseTable,
     CourseView,
     Score,
 )
-from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
 from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHERS
-from cluster.teaching.exercise_server.routes.gradebook_routes import ROW_BYTES, Rendering, wants_export
+from cluster.teaching.exercise_server.routes.endpoints import ROW_BYTES, Rendering, TeacherEndpoints
+from cluster.teaching.exercise_server.routes.gradebook_routes import wants_export
+from cluster.teaching.exercise_server.service import terms
 from cluster.teaching.exercise_server.service.adoption import count_adoptable
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Sign
 from cluster.teaching.exercise_server.service.documents import (
@@ -40,13 +45,15 @@ from cluster.teaching.exercise_server.service.documents import (
     read_course_exercises,
 )
 from cluster.teaching.exercise_server.service.enrolment import identify_students, refuse_known
-from cluster.teaching.exercise_server.service.students import Students
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teacher, Teachers, refuse_archived
+from cluster.teaching.exercise_server.service.preview import open_change
+from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teacher, refuse_archived
+from cluster.teaching.exercise_server.service.unfinished import list_unfinished
 from cluster.teaching.exercise_server.store import courses, drafts, rosters, standings
 from cluster.teaching.exercise_server.store.courses import CourseRecord, MemberRecord
 from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
+from cluster.teaching.exercise_server.store.scratch import Extent
 from cluster.teaching.scoring.gradebook.grade_tables import scale_scores, tabulate_term
 
 COURSE = f"{COURSES}/<course>"
@@ -55,13 +62,8 @@ _CELL_BYTES = 50
 """The size of the work on one grade of a table, for `offload`."""
 
 
-class CourseRoutes:
+class CourseRoutes(TeacherEndpoints):
     """The endpoints."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._students = students
 
     @route("POST", COURSES, "createCourse", Course, CourseAsked)
     async def create(self, request: Request) -> Reply:
@@ -155,6 +157,44 @@ class CourseRoutes:
             return self._tabulate(teacher, engine, record)
 
         return await self._context.offload(request, *await self._teachers.on_course(teacher, course, revoke))
+
+    @route("PATCH", COURSE, "changeCourse", Course, CourseChange, to=TEACHERS, errors=(403, 409))
+    async def change(self, request: Request, course: str) -> Reply:
+        """Archive or unarchive it."""
+        teacher, asked = await self._teachers.read(request, CourseChange)
+        local = self._context.jobs.now()
+
+        def change(engine: Engine, record: CourseRecord) -> Course:
+            execute = engine.execute
+            is_archiving = asked.archived and not record.is_archived
+            warnings = list_unfinished(execute, record, engine.now(local)) if is_archiving else ()
+            if is_archiving:
+                terms.check_archivable(execute, record)
+            if asked.archived != record.is_archived and not asked.dry_run:
+                (terms.archive if asked.archived else terms.unarchive)(execute, record)
+            changed = read_course(engine, attrs.evolve(record, is_archived=asked.archived))
+            return replace(changed, warnings=warnings or UNSET)
+
+        return line_reply(
+            await self._teachers.on_course(teacher, course, change, is_preview=bool(asked.dry_run))
+        )
+
+    @route("POST", f"{COURSE}/copies", "copyCourse", CourseCopy, CourseCopyAsked, errors=(409,))
+    async def copy(self, request: Request, course: str) -> Reply:
+        """Copy it with shifted times, and without students."""
+        teacher, asked = await self._teachers.read(request, CourseCopyAsked)
+        try:
+            zone = ZoneInfo(asked.zone)
+        except (ValueError, ZoneInfoNotFoundError, OSError) as error:
+            raise invalid("$.zone", "the gateway knows no such zone: send one like Europe/Berlin") from error
+
+        def copy(engine: Engine, now: float) -> CourseCopy:
+            source = self._teachers.find_course(engine, teacher, course)
+            with open_change(engine, Extent(source.tenant), is_dry_run=bool(asked.dry_run)) as target:
+                return terms.copy(target, source, asked, zone, now)
+
+        lane = Lane.REPORTS if asked.dry_run else Lane.EXERCISES
+        return line_reply(await self._teachers.transact(copy, lane))
 
     @route("GET", OWN_COURSE, "getOwnCourse", CourseView, to=STUDENT_LINKS)
     async def show_own(self, request: Request) -> Reply:

@@ -11,24 +11,20 @@ from twisted.web.server import Request
 
 from cluster.api import authoring as api
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import STRING
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teachers
+from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
+from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL
 from cluster.teaching.exercise_server.store import folder_drafts
 
 FOLDER_DRAFT = f"{api.FOLDER_DRAFTS}/<draft>"
 
 
-class FolderDraftRoutes:
+class FolderDraftRoutes(TeacherEndpoints):
     """The endpoints. Each change returns the tenant's drafts."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers) -> None:
-        self._context = context
-        self._teachers = teachers
 
     @route("GET", api.FOLDER_DRAFTS, "listFolderDrafts", api.FolderDraftList)
     async def list_drafts(self, request: Request) -> Reply:

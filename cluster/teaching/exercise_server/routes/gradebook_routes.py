@@ -23,14 +23,13 @@ from cluster.api.gradebook import (
     StudentDetails,
 )
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.route import route
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
+from cluster.teaching.exercise_server.routes.endpoints import ROW_BYTES, Rendering, TeacherEndpoints
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
-from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.documents import (
     decode_attempt,
     describe_student,
@@ -47,12 +46,9 @@ from cluster.teaching.exercise_server.service.standings import (
     read_standings,
     resolve_class_rules,
 )
-from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import (
     QUOTA_FULL,
     Scope,
-    Teacher,
-    Teachers,
     select_course,
 )
 from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, lti, standings
@@ -66,28 +62,14 @@ STUDENT = f"{STUDENTS}/<student>"
 GRADEBOOK = f"{EXERCISE}/gradebook"
 COMMENTS = f"{EXERCISE}/comments"
 
-ROW_BYTES = 500
-"""The size of the work on one student's row, for `offload`."""
-
-Rendering = tuple[int, Callable[[], Reply]]
-"""The size of the work that remains after the transaction, and that work."""
-
 
 def wants_export(request: Request) -> bool:
     """Whether the query asks for the rows of a CSV file too."""
     return bool(integer(request, b"export", 0, 1))
 
 
-class GradebookRoutes:
+class GradebookRoutes(TeacherEndpoints):
     """The endpoints."""
-
-    def __init__(
-        self, context: RouteContext, teachers: Teachers, students: Students, catalog: Catalog
-    ) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._students = students
-        self._catalog = catalog
 
     @route("POST", STUDENTS, "enrol", StudentList, Enrolments, errors=(409,))
     async def enrol(self, request: Request, exercise: str) -> Reply:
@@ -106,19 +88,13 @@ class GradebookRoutes:
                 exercises.set_id_column(engine.execute, record.id, asked.id_column)
 
         await self._teachers.on_exercise(teacher, exercise, enrol)
-        return await self._respond_with_list(request, teacher, exercise)
+        return await self._render(request, teacher, exercise, self._list)
 
     @route("GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, query=IN_COURSE)
     async def list_students(self, request: Request, exercise: str) -> Reply:
         """List the students with their grades."""
         teacher = self._teachers.authenticate(request)
-        return await self._respond_with_list(request, teacher, exercise, select_course(request))
-
-    async def _respond_with_list(
-        self, request: Request, teacher: Teacher, exercise: str, course: str = ""
-    ) -> Reply:
-        rendering = await self._teachers.on_exercise(teacher, exercise, self._list, course, is_reading=True)
-        return await self._context.offload(request, *rendering)
+        return await self._render(request, teacher, exercise, self._list, select_course(request))
 
     @route("DELETE", STUDENT, "revokeStudent", StudentList)
     async def revoke(self, request: Request, exercise: str, student: str) -> Reply:
@@ -137,7 +113,7 @@ class GradebookRoutes:
                 exercises.revoke(scope.engine.execute, number)
 
         await self._teachers.on_exercise(teacher, exercise, revoke)
-        return await self._respond_with_list(request, teacher, exercise)
+        return await self._render(request, teacher, exercise, self._list)
 
     @route("GET", STUDENT, "getStudent", StudentDetails, to=TEACHERS)
     async def show_student(self, request: Request, exercise: str, student: str) -> Reply:
@@ -193,9 +169,7 @@ class GradebookRoutes:
 
             return stored.size, render
 
-        return await self._context.offload(
-            request, *await self._teachers.on_exercise(teacher, exercise, read, is_reading=True)
-        )
+        return await self._render(request, teacher, exercise, read)
 
     @route(
         "GET",

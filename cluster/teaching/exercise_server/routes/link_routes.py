@@ -25,15 +25,13 @@ from cluster.api.gradebook import (
     TeacherView,
 )
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.teaching.exercise_server.routes.declarations import TEACHER_LINKS_ONLY
+from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
 from cluster.teaching.exercise_server.service.credentials import OfferCredential, TeacherCredential
 from cluster.teaching.exercise_server.service.documents import read_course
-from cluster.teaching.exercise_server.service.students import Students
-from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.teaching.exercise_server.store import courses, invitations
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 
@@ -41,13 +39,8 @@ OFFER_S = 30 * 24 * 3600
 """Time in which an instructor must enter the code of an offer."""
 
 
-class LinkRoutes:
+class LinkRoutes(TeacherEndpoints):
     """The endpoints. Only a token gets a link, so a link can't extend its own life."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers, students: Students) -> None:
-        self._jobs = context.jobs
-        self._teachers = teachers
-        self._students = students
 
     @route("POST", TEACHER_LINKS, "createTeacherLink", TeacherLink, TeacherLinkAsked, errors=(404,))
     async def create(self, request: Request) -> Reply:
@@ -56,7 +49,7 @@ class LinkRoutes:
         exercise, course, name = asked.exercise or "", asked.course or "", asked.name or ""
         if not exercise and not course:
             raise invalid("$.exercise", "name an exercise, a course, or both")
-        expires = int(self._jobs.now()) + asked.valid_s
+        expires = int(self._context.jobs.now()) + asked.valid_s
         new = Invitation(name and _draw_id(), exercise, course, name, datetime.fromtimestamp(expires, UTC))
 
         def admit(engine: Engine, now: float) -> None:
@@ -111,7 +104,7 @@ class LinkRoutes:
                 self._teachers.find_exercise(engine, teacher, each)
 
         await self._teachers.transact(check, Lane.REPORTS)
-        code = OfferCredential(offered, _draw_id(), int(self._jobs.now()) + OFFER_S)
+        code = OfferCredential(offered, _draw_id(), int(self._context.jobs.now()) + OFFER_S)
         return line_reply(Offer(self._students.sign(code), datetime.fromtimestamp(code.expires, UTC)))
 
     @route("GET", TEACHER, "getTeacherView", TeacherView, to=TEACHER_LINKS_ONLY)

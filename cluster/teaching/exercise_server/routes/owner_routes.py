@@ -13,20 +13,18 @@ from cluster.api.gradebook import CourseStudent
 from cluster.api.reader_messages import PlanClass
 from cluster.errors import ConfigError
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
-from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE
+from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.authors import name_revision
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
 from cluster.teaching.exercise_server.service.sessions import TRIAL
-from cluster.teaching.exercise_server.service.students import Students
-from cluster.teaching.exercise_server.service.teachers import Teachers, select_course
+from cluster.teaching.exercise_server.service.teachers import select_course
 from cluster.teaching.exercise_server.store import courses, exercises, rosters
 from cluster.teaching.scoring.published.kept_files import read_kept_folder
 
@@ -40,16 +38,8 @@ _NOT_KEPT = (
 )
 
 
-class OwnerRoutes:
+class OwnerRoutes(TeacherEndpoints):
     """The endpoints."""
-
-    def __init__(
-        self, context: RouteContext, teachers: Teachers, students: Students, readers: Readers
-    ) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._students = students
-        self._readers = readers
 
     @route("GET", KEPT_FILES, "getKeptFiles", KeptFiles, errors=(409,), query=IN_COURSE)
     async def show_files(self, request: Request, exercise: str) -> Reply:

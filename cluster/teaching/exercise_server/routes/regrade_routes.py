@@ -15,23 +15,20 @@ from twisted.web.server import Request
 from cluster.api.exercises import StudentGrade
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.route import route
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
-from cluster.teaching.exercise_server.routes.gradebook_routes import ROW_BYTES, Rendering
+from cluster.teaching.exercise_server.routes.endpoints import ROW_BYTES, Rendering, TeacherEndpoints
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service import regrading
 from cluster.teaching.exercise_server.service.preview import savepoint
-from cluster.teaching.exercise_server.service.queue import AttemptQueue
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades
 from cluster.teaching.exercise_server.service.standings import Cohort, Standing, read_standings
 from cluster.teaching.exercise_server.service.teachers import (
     QUOTA_FULL,
     Scope,
     Teacher,
-    Teachers,
     refuse_archived,
     select_course,
 )
@@ -43,13 +40,8 @@ from cluster.teaching.scoring.gradebook.grades import compare_grades, is_correct
 REGRADE = f"{EXERCISE}/regrade"
 
 
-class RegradeRoutes:
+class RegradeRoutes(TeacherEndpoints):
     """The endpoints. Each responds with the state after its change."""
-
-    def __init__(self, context: RouteContext, teachers: Teachers, queue: AttemptQueue) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._queue = queue
 
     @route(
         "POST",
@@ -80,7 +72,8 @@ class RegradeRoutes:
     @route("GET", REGRADE, "getRegrade", Regrade, to=TEACHERS, query=IN_COURSE)
     async def show(self, request: Request, exercise: str) -> Reply:
         """Show the progress, and who gains and loses."""
-        return await self._show(request, self._teachers.authenticate(request), exercise)
+        teacher = self._teachers.authenticate(request)
+        return await self._render(request, teacher, exercise, _read, select_course(request))
 
     @route(
         "PATCH",
@@ -132,13 +125,7 @@ class RegradeRoutes:
 
         await self._teachers.on_exercise(teacher, exercise, apply, select_course(request))
         self._queue.wake()
-        return await self._show(request, teacher, exercise)
-
-    async def _show(self, request: Request, teacher: Teacher, exercise: str) -> Reply:
-        rendering = await self._teachers.on_exercise(
-            teacher, exercise, _read, select_course(request), is_reading=True
-        )
-        return await self._context.offload(request, *rendering)
+        return await self._render(request, teacher, exercise, _read, select_course(request))
 
 
 def _skip_corrected(scope: Scope, cohort: Cohort) -> None:

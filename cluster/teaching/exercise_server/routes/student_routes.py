@@ -13,7 +13,15 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import ATTEMPTS, STUDENT, Attempt, GradeChange, StudentView, SubmittedFiles
+from cluster.api.exercises import (
+    ATTACHMENTS,
+    ATTEMPTS,
+    STUDENT,
+    Attempt,
+    GradeChange,
+    StudentView,
+    SubmittedFiles,
+)
 from cluster.api.schemas import KEY_CHARACTERS_MAX
 from cluster.core.shared.quota import Quota
 from cluster.gateway.auth.early_check import GuardedRoute
@@ -22,7 +30,7 @@ from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.jobs import WAIT_MAX_S
-from cluster.gateway.routes.openapi_parts import FLAG, STRING, describe_response, up_to
+from cluster.gateway.routes.openapi_parts import BYTES, FLAG, STRING, describe_response, up_to
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of, correlation_of
@@ -42,13 +50,14 @@ from cluster.teaching.exercise_server.service.queue import POLL_S, AttemptQueue
 from cluster.teaching.exercise_server.service.runner import Purpose, Runner
 from cluster.teaching.exercise_server.service.sessions import Call, Session, list_student_ids, read_callers
 from cluster.teaching.exercise_server.service.standings import Standing
-from cluster.teaching.exercise_server.service.students import PROGRAMS, READS, Students
+from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS, Students
 from cluster.teaching.exercise_server.service.submissions import Submission, accept_submissions
 from cluster.teaching.exercise_server.store import attempts, standings
 from cluster.teaching.exercise_server.store.attempts import StoredAttempt
 from cluster.teaching.scoring.gradebook.grades import is_late
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
+ATTACHMENT = f"{ATTACHMENTS}/<attachment>"
 
 _WAITING = {"wait": up_to(WAIT_MAX_S), "until_timeout": FLAG}
 _HEADERS = {"Idempotency-Key": STRING | {"minLength": 1, "maxLength": KEY_CHARACTERS_MAX}, **RECEIPT_HEADER}
@@ -57,6 +66,17 @@ _SUBMITTED |= describe_response("The submission is stored, and is pending.", Att
 
 POLLS_PER_S = 50
 """Reads of all waiting requests together. At a deadline, each student of a class has one."""
+
+BYTES_PER_DOWNLOAD = 256 * 1024
+"""A larger file counts as several towards the student's rate."""
+
+_DOWNLOAD_HEADERS = {
+    # An SVG may have a script, so no browser may open it as a document of the gateway's origin.
+    "Content-Disposition": "attachment",
+    "Content-Security-Policy": "sandbox; default-src 'none'",
+    "Cache-Control": "private, max-age=86400",  # the path names the content
+    "Vary": "Authorization",
+}
 
 
 class _Overview(NamedTuple):
@@ -165,6 +185,20 @@ class StudentRoutes:
             request, credential, parse_number(number), wait_s, until_timeout=until_timeout
         )
         return line_reply(attempt)
+
+    @route("GET", ATTACHMENT, "getAttachment", describe_response("The file.", BYTES), to=STUDENT_LINKS)
+    async def download(self, request: Request, attachment: str) -> Reply:
+        """Download an image or a handout of the statement, by its `data-attachment`."""
+        # Only the files that `publish` has listed are served, and only once the statement is visible.
+        credential = self._students.authenticate(request, DOWNLOADS)
+        session = await self._students.open_session(credential)
+        exercise = session.exercise
+        if rules.has_opened(session.rules, session.now):
+            loaded = await self._catalog.get(exercise.id, exercise.version)
+            if (content := loaded.attachments.get(attachment)) is not None:
+                self._students.charge(request, DOWNLOADS, len(content) // BYTES_PER_DOWNLOAD)
+                return Reply(HTTPStatus.OK, content, BYTES, _DOWNLOAD_HEADERS)
+        raise HttpProblem(HTTPStatus.NOT_FOUND, "the statement has no such file: reload the page")
 
     async def _wait(
         self, request: Request, credential: Credential, number: int, wait_s: int, *, until_timeout: bool

@@ -31,7 +31,6 @@ from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import STRING
 from cluster.gateway.routes.query_parameters import argument
 from cluster.gateway.routes.route import route
@@ -40,8 +39,9 @@ from cluster.gateway.store.lanes import Lane, read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS, describe_publication
+from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
 from cluster.teaching.exercise_server.service.adjustments import mark_extensions
-from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion, load_version
+from cluster.teaching.exercise_server.service.catalog import LoadedVersion, load_version
 from cluster.teaching.exercise_server.service.documents import Totals, describe_exercise, read_totals
 from cluster.teaching.exercise_server.service.preview import Snapshot, add_preview, open_change
 from cluster.teaching.exercise_server.service.publication import NewVersion, find_extent, store_publication
@@ -53,12 +53,10 @@ from cluster.teaching.exercise_server.service.rules import (
     list_overrides,
 )
 from cluster.teaching.exercise_server.service.standings import resolve_version
-from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.service.teachers import (
     QUOTA_FULL,
     Scope,
     Teacher,
-    Teachers,
     refuse_archived,
     select_course,
 )
@@ -74,24 +72,8 @@ EXERCISE = f"{EXERCISES}/<exercise>"
 _PUBLISHED = describe_publication(Exercise)
 
 
-class TeacherRoutes:
-    """The endpoints. No endpoint returns the content of an exercise."""
-
-    def __init__(
-        self, context: RouteContext, teachers: Teachers, students: Students, catalog: Catalog
-    ) -> None:
-        self._context = context
-        self._teachers = teachers
-        self._sign = students.sign
-        self._catalog = catalog
-
-    @route("POST", EXERCISES, "publish", _PUBLISHED, Publication, errors=(409,))
-    async def publish(self, request: Request) -> Reply:
-        """Publish an exercise, or a new version."""
-        teacher, asked = await self._teachers.read(request, Publication)
-        published = await self.store_version(request, teacher, asked)
-        is_new = published.version == 1 and not asked.dry_run
-        return line_reply(published, HTTPStatus.CREATED if is_new else HTTPStatus.OK)
+class Publisher(TeacherEndpoints):
+    """The base of the endpoints that store a version."""
 
     async def store_version(
         self,
@@ -134,7 +116,7 @@ class TeacherRoutes:
                 scope = Scope(engine, teacher, record, None, now)
                 rules = list_overrides(asked.rules)
                 exercise = add_preview(
-                    scope.describe(self._sign), before, scope, course.id if course else "", rules
+                    scope.describe(self._students.sign), before, scope, course.id if course else "", rules
                 )
                 warnings = (*exercise.warnings, *list_quota_warnings(engine, teacher.tenant))
                 return msgspec.structs.replace(exercise, warnings=warnings)
@@ -195,6 +177,18 @@ class TeacherRoutes:
             raise content
         return content
 
+
+class TeacherRoutes(Publisher):
+    """The endpoints. No endpoint returns the content of an exercise."""
+
+    @route("POST", EXERCISES, "publish", _PUBLISHED, Publication, errors=(409,))
+    async def publish(self, request: Request) -> Reply:
+        """Publish an exercise, or a new version."""
+        teacher, asked = await self._teachers.read(request, Publication)
+        published = await self.store_version(request, teacher, asked)
+        is_new = published.version == 1 and not asked.dry_run
+        return line_reply(published, HTTPStatus.CREATED if is_new else HTTPStatus.OK)
+
     @route("GET", EXERCISES, "listExercises", ExerciseList, query={"name": STRING})
     async def list_exercises(self, request: Request) -> Reply:
         """List your exercises."""
@@ -207,7 +201,7 @@ class TeacherRoutes:
 
         found = await self._teachers.transact(read, Lane.REPORTS)
         public_url = self._context.settings.public_url
-        described = (describe_exercise(*each, self._sign, public_url) for each in found)
+        described = (describe_exercise(*each, self._students.sign, public_url) for each in found)
         return line_reply(ExerciseList(tuple([await self._catalog.review(each) for each in described])))
 
     @route("GET", EXERCISE, "getExercise", Exercise, to=TEACHERS)
@@ -215,7 +209,7 @@ class TeacherRoutes:
         """Show an exercise."""
         teacher = self._teachers.authenticate(request)
         described = await self._teachers.on_exercise(
-            teacher, exercise, lambda scope: scope.describe(self._sign), is_reading=True
+            teacher, exercise, lambda scope: scope.describe(self._students.sign), is_reading=True
         )
         return line_reply(await self._catalog.review(described))
 
@@ -256,7 +250,9 @@ class TeacherRoutes:
                 exercises.set_rules(engine, changed.id, changed.rules)
                 scope = attrs.evolve(scope, engine=engine, exercise=changed)
                 scope.record_grades(RULES_CHANGED.attribute(teacher.name))
-                return add_preview(scope.describe(self._sign), before, scope, "", list_overrides(asked))
+                return add_preview(
+                    scope.describe(self._students.sign), before, scope, "", list_overrides(asked)
+                )
 
         return line_reply(
             await self._teachers.on_exercise(teacher, exercise, change, is_reading=bool(asked.dry_run))
@@ -300,7 +296,9 @@ class TeacherRoutes:
                 changed = attrs.evolve(offering, own_rules=own_rules)
                 courses.set_own_rules(engine.execute, changed)
                 attrs.evolve(scope, offering=changed).record_grades(RULES_CHANGED.attribute(teacher.name))
-                described = attrs.evolve(scope, offering=scope.offering and changed).describe(self._sign)
+                described = attrs.evolve(scope, offering=scope.offering and changed).describe(
+                    self._students.sign
+                )
                 return add_preview(described, before, scope, course, {*list_overrides(asked), *asked.inherit})
 
         return line_reply(
@@ -321,7 +319,7 @@ class TeacherRoutes:
             return [Selection(exercise)]
 
         def describe(engine: Engine, now: float) -> Exercise:
-            return self._teachers.find_scope(engine, teacher, exercise, "", now).describe(self._sign)
+            return self._teachers.find_scope(engine, teacher, exercise, "", now).describe(self._students.sign)
 
         described = await self._teachers.transact(describe, Lane.REPORTS)
         await self._teachers.delete(

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import attrs
 import pytest
 
-from cluster.teaching.exercise_server.routes.attachment_route import BYTES_PER_DOWNLOAD
+from cluster.teaching.exercise_server.routes.student_routes import BYTES_PER_DOWNLOAD
 from tests.support.exercise_world import (
     PLAN,
     PLAN_ID,
