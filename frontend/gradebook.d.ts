@@ -13,9 +13,7 @@ interface Place {
   opensOther?: boolean;
 }
 
-type TeacherGateway = import("../cluster/gateway/pages/gateway.js").Gateway & {
-  call(method: string, path: string, body?: object): Promise<any>;
-};
+type TeacherGateway = import("../cluster/teaching/exercise_server/pages/requests.js").ExerciseGateway;
 
 interface TeacherScreen {
   title: string;

@@ -16,30 +16,51 @@ const MENU_HEIGHT_MIN = 140;
  * @property {(value: string) => string} [check] returns what is wrong with a value
  */
 
+/**
+ * @typedef {object} DialogParts
+ * @property {string} title
+ * @property {string} [text] describes the dialog, also for screen readers
+ * @property {string} [id]
+ * @property {(Node | string)[]} [content]
+ * @property {string} [leave] the label of the button that only closes it
+ * @property {HTMLElement[]} [actions] follow that button
+ * @property {HTMLFormElement} [form] gets the content and the buttons
+ */
+
+/** Show a modal dialog. `closed` tells whether it has ended with the value `confirmed`.
+ * @type {(parent: ParentNode, parts: DialogParts) => {dialog: HTMLDialogElement, exit: HTMLButtonElement, closed: Promise<boolean>}} */
+export function openDialog(parent, { title, text, id, content = [], leave = "Cancel", actions = [], form }) {
+  const textId = `${id ?? "dialog"}-text`; // a dialog with an id may open another one
+  const dialog = el("dialog", { id: id ?? false, "aria-label": title, "aria-describedby": !!text && textId });
+  dialog.append(el("h2", {}, title), text ? el("p", { id: textId }, text) : "", form ?? "");
+  const exit = button({}, () => dialog.close(), leave);
+  (form ?? dialog).append(...content, el("div", { class: "actions" }, exit, ...actions));
+  parent.append(dialog);
+  dialog.showModal();
+  if (!dialog.querySelector("input:focus, textarea:focus")) {
+    dialog.tabIndex = -1;
+    dialog.focus(); // Orca says nothing if a button gets the first focus
+  }
+  const closed = new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.remove())));
+  return { dialog, exit, closed: closed.then(() => dialog.returnValue === "confirmed") };
+}
+
 /** Ask for one line of text; null if the user cancels.
  * @type {(parent: ParentNode, question: Question) => Promise<string | null>} */
-export function ask(parent, { title, text, label, confirm, value = "", type = "text", check }) {
+export async function ask(parent, { title, text, label, confirm, value = "", type = "text", check }) {
   const input = el("input", { type, value, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
   const error = el("p", { class: "bad", role: "alert" });
   const submit = () => {
     error.textContent = check?.(input.value.trim()) ?? "";
     if (!error.textContent) dialog.close("confirmed");
   };
-  /** @type {HTMLDialogElement} */
-  const dialog = el(
-    "dialog",
-    { "aria-label": title, "aria-describedby": "dialog-text" },
-    el("h2", {}, title),
-    el("p", { id: "dialog-text", class: "muted" }, text),
-    el("label", {}, label, input),
-    error,
-    el(
-      "div",
-      { class: "actions" },
-      button({}, () => dialog.close(), "Cancel"),
-      button({ class: "primary" }, submit, confirm),
-    ),
-  );
+  const content = [el("label", {}, label, input), error];
+  const { dialog, closed } = openDialog(parent, {
+    title,
+    text,
+    content,
+    actions: [button({ class: "primary" }, submit, confirm)],
+  });
   dialog.addEventListener("keydown", (event) => {
     event.stopPropagation();
     if (event.isComposing || event.keyCode === 229) return; // Safari ends a composition with this code
@@ -47,45 +68,19 @@ export function ask(parent, { title, text, label, confirm, value = "", type = "t
     event.preventDefault(); // or it would press the button that gets the focus back
     submit();
   });
-  parent.append(dialog);
-  dialog.showModal();
   input.setSelectionRange(
     value.lastIndexOf("/") + 1,
     value.includes(".") ? value.lastIndexOf(".") : value.length,
   );
-  return new Promise((resolve) => {
-    dialog.addEventListener("close", () => {
-      dialog.remove();
-      resolve(dialog.returnValue === "confirmed" ? input.value.trim() : null);
-    });
-  });
+  return (await closed) ? input.value.trim() : null;
 }
 
 /** Ask whether to do something that can't be undone.
  * @type {(parent: ParentNode, title: string, text: string, action: string) => Promise<boolean>} */
 export function confirm(parent, title, text, action) {
-  /** @type {HTMLDialogElement} */
-  const dialog = el(
-    "dialog",
-    { "aria-label": title, "aria-describedby": "dialog-text", tabindex: -1 },
-    el("h2", {}, title),
-    el("p", { id: "dialog-text" }, text),
-    el(
-      "div",
-      { class: "actions" },
-      button({}, () => dialog.close(), "Cancel"),
-      button({ class: "primary" }, () => dialog.close("confirmed"), action),
-    ),
-  );
-  parent.append(dialog);
-  dialog.showModal();
-  dialog.focus(); // Orca says nothing if a button gets the first focus
-  return new Promise((resolve) => {
-    dialog.addEventListener("close", () => {
-      dialog.remove();
-      resolve(dialog.returnValue === "confirmed");
-    });
-  });
+  const yes = button({ class: "primary" }, () => dialog.close("confirmed"), action);
+  const { dialog, closed } = openDialog(parent, { title, text, actions: [yes] });
+  return closed;
 }
 
 /** Lets a button open a list, which `draw` fills first. Returns the function that closes it.

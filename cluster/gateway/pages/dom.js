@@ -43,11 +43,11 @@ export function button(attributes, action, ...children) {
   return element;
 }
 
-/** Redraw a container. If one of its buttons had the focus, the button in its place gets it.
- * @type {(container: HTMLElement, redraw: () => void) => void} */
-export function keepFocus(container, redraw) {
+/** Replace a container's content. If one of its buttons had the focus, the button in its place gets it.
+ * @type {(container: HTMLElement, ...content: (Node | string)[]) => void} */
+export function redraw(container, ...content) {
   const index = [...container.querySelectorAll("button")].findIndex((one) => one.matches(":focus"));
-  redraw();
+  container.replaceChildren(...content);
   container.querySelectorAll("button")[index]?.focus();
 }
 

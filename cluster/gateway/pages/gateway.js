@@ -34,7 +34,7 @@ export class Gateway extends EventTarget {
     return read("sessionStorage", this.#key) ?? this.#unsaved;
   }
 
-  /** Ask the user for a token, and return whether one was entered. Dispatches `token` after a change.
+  /** Ask the user for a token, and return whether one was entered.
    * @type {(parent: ParentNode, text: string) => Promise<boolean>} */
   async askToken(parent, text) {
     const token = await ask(parent, {
@@ -46,9 +46,15 @@ export class Gateway extends EventTarget {
       check: (value) => (/^[!-~]*$/.test(value) ? "" : "A token has no spaces and only ASCII characters."),
     });
     if (token === null) return false;
+    this.useToken(token);
+    return token !== "";
+  }
+
+  /** Keep a token until the tab closes, and dispatch `token`. An empty one is forgotten.
+   * @param {string} token */
+  useToken(token) {
     this.#unsaved = write("sessionStorage", this.#key, token || null) ? "" : token;
     this.dispatchEvent(new Event("token"));
-    return token !== "";
   }
 
   /** Return whether a request may have `display`. Only a yes is remembered: the cluster may be starting. */

@@ -1,11 +1,12 @@
-// The buttons in the header of the gateway's pages: theme and token.
+// The buttons in the header of the gateway's pages: theme, token, and for a framed page a browser tab of its own.
 
-import { $ } from "./dom.js";
+import { requireBrowser } from "./browser.js";
+import { $, button, el, icon } from "./dom.js";
 import { read, write } from "./storage.js";
 
 const THEMES = ["auto", "light", "dark"];
 
-export function setUpTheme() {
+function setUpTheme() {
   let index = Math.max(0, THEMES.indexOf(read("localStorage", "theme") ?? ""));
   const show = () => {
     document.documentElement.dataset.theme = $("theme-name").textContent = THEMES[index];
@@ -29,4 +30,23 @@ export function setUpHeader(gateway) {
   );
   gateway.addEventListener("token", show);
   show();
+}
+
+export const IS_FRAMED = window.parent !== window;
+
+/** @param {string} address */
+export const openTab = (address) => window.open(address, "_blank", "noopener");
+
+/** @type {(label?: string, open?: () => unknown) => void} */
+export function offerOwnTab(label = "Open in a new tab", open = () => openTab(location.href)) {
+  if (!IS_FRAMED) return;
+  $("theme").before(button({ id: "own-tab", class: "plain" }, open, icon("tab"), el("span", {}, label)));
+}
+
+/** Set up a page whose fragment is a credential. Another fragment is another person's page. */
+export function setUpLinkPage() {
+  requireBrowser();
+  setUpTheme();
+  offerOwnTab();
+  window.addEventListener("hashchange", () => location.reload());
 }

@@ -16,10 +16,9 @@ import {
 import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
-import { setUpHeader } from "./header.js";
+import { IS_FRAMED, offerOwnTab, openTab, setUpHeader } from "./header.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
-import { IS_FRAMED, offerOwnTab, openTab } from "./own-tab.js";
 import { Playground } from "./playground.js";
 import { baseName, measureFiles, nameProject, parseProject } from "./project.js";
 import { showProjects } from "./project-dialog.js";

@@ -1,7 +1,7 @@
 // The dialog that lists the playground's projects, to open, rename and delete them.
 
-import { ask, confirm } from "./dialogs.js";
-import { button, el, iconButton, keepFocus } from "./dom.js";
+import { ask, confirm, openDialog } from "./dialogs.js";
+import { button, el, iconButton, redraw } from "./dom.js";
 import { baseName, nameProject } from "./project.js";
 import { listNames } from "./text.js";
 
@@ -54,24 +54,11 @@ export function showProjects(playground, list, open) {
         entry.project.deleted?.length ||
         playground.hasWork(entry.project),
     );
-  const draw = () => keepFocus(rows, () => rows.replaceChildren(...listEntries().map(drawEntry)));
+  const draw = () => redraw(rows, ...listEntries().map(drawEntry));
   const rows = el("ul");
-  /** @type {HTMLDialogElement} */
-  const dialog = el(
-    "dialog",
-    { id: "projects", "aria-label": "Your projects" },
-    el("h2", {}, "Your projects"),
-    el("p", { class: "muted" }, "Only this browser has them. Download what you need elsewhere."),
-    rows,
-    el(
-      "div",
-      { class: "actions" },
-      button({}, () => dialog.close(), "Close"),
-    ),
-  );
-  dialog.addEventListener("close", () => dialog.remove());
   playground.save();
   draw();
-  playground.element.append(dialog);
-  dialog.showModal();
+  const text = "Only this browser has them. Download what you need elsewhere.";
+  const parts = { id: "projects", title: "Your projects", text, content: [rows], leave: "Close" };
+  const { dialog } = openDialog(playground.element, parts);
 }

@@ -2,7 +2,7 @@
 
 import { Assistant } from "./assist.js";
 import { ask, menu } from "./dialogs.js";
-import { button, download, el, icon, iconButton, keepFocus } from "./dom.js";
+import { button, download, el, icon, iconButton, redraw } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
@@ -406,7 +406,7 @@ export class Workspace extends EventTarget {
       .toSorted((one, other) => Number(isError(other.found)) - Number(isError(one.found)))
       .slice(0, PROBLEMS_SHOWN)
       .map(({ file, found }) => this.#drawProblem(file, found));
-    keepFocus(this.#problems, () => this.#problems.replaceChildren(...problems));
+    redraw(this.#problems, ...problems);
     const errors = diagnostics?.filter(({ severity }) => severity === "error").length ?? 0;
     const warnings = located.filter(({ found }) => found.severity !== "error").length;
     const counts = [errors && count(errors, "error"), warnings && count(warnings, "warning")].filter(Boolean);

@@ -16,7 +16,7 @@
 
 import { confirm, menu } from "./dialogs.js";
 import { downloadProject } from "./disk.js";
-import { button, el, icon, keepFocus } from "./dom.js";
+import { button, el, icon, redraw } from "./dom.js";
 import {
   deductPenalty,
   describePenalty,
@@ -24,15 +24,16 @@ import {
   findLateEnd,
   findNextChange,
   formatDate,
+  formatError,
   formatScore,
   hasPassed,
 } from "./grade-notes.js";
 import { drawAttempts, drawResult, drawRules, drawState, findFirstError } from "./grades.js";
 import { capitalize } from "./hints.js";
 import { drawMarks } from "./marks.js";
+import { GatewayError, hasStatus } from "./requests.js";
 import { splitter } from "./splitter.js";
 import { drawStatement } from "./statement.js";
-import { GatewayError } from "./student.js";
 import { SubmissionReminder } from "./submission-reminder.js";
 import { drawSubmitCommand } from "./submit-command.js";
 import { messageOf } from "./text.js";
@@ -252,11 +253,7 @@ export class Assignment {
     this.#submitButton.title = refusal || "Submit your code for grading";
     this.#rules.replaceChildren(...drawRules(view));
     const attempts = drawAttempts(view, this.#shown, (number) => this.#open(number));
-    keepFocus(this.#attempts, () =>
-      this.#attempts.replaceChildren(
-        ...(view.attempts.length ? [el("h2", {}, "Your attempts"), attempts] : []),
-      ),
-    );
+    redraw(this.#attempts, ...(view.attempts.length ? [el("h2", {}, "Your attempts"), attempts] : []));
     const { history = [] } = view;
     // Without a correction, the list of attempts says as much.
     const corrected = history.some(({ cause }) => cause !== "attempt");
@@ -300,8 +297,8 @@ export class Assignment {
         this.#showLatest();
     } catch (error) {
       this.#isUnreachable = error instanceof GatewayError && error.transient;
-      if (error instanceof GatewayError && error.status === 401)
-        this.#lockout = `${capitalize(error.message)}. To keep your code, use Project, Download.`;
+      if (hasStatus(error, 401))
+        this.#lockout = `${formatError(error)} To keep your code, use Project, Download.`;
     }
     this.#showView();
   }

@@ -1,13 +1,14 @@
 // The opening time in the dialogs that bring an exercise to a class, and who can see the exercise at once.
 
 import { el } from "./dom.js";
-import { labelField } from "./form-dialog.js";
-import { timeField } from "./forms.js";
+import { createNameInput, labelField, timeField } from "./forms.js";
 import { formatDate } from "./grade-notes.js";
 import { count } from "./text.js";
 
 /** @typedef {Pick<Rules, "opens">} Opening */
 /** @typedef {{who: string, rules: Opening}} Viewers */
+/** `read` returns the chosen course, whose id is empty if the teacher has typed its name.
+ * @typedef {{select: HTMLSelectElement, name: HTMLInputElement, fields: HTMLElement[], read: () => Pick<Course, "id" | "name" | "students"> | undefined}} CourseChoice */
 
 /** @type {(course: {name: string, students: number}) => string} */
 export const nameClass = ({ name, students }) =>
@@ -26,13 +27,33 @@ export function listViewers({ courses, students, rules }) {
   ];
 }
 
-/** A new course with the name of a known one is that course.
- * @type {(courses: Course[], name: string) => {name: string, students: number}} */
-export const findNamed = (courses, name) =>
-  courses.find((each) => each.name.toLowerCase() === name.trim().toLowerCase()) ?? {
-    name: name.trim(),
-    students: 0,
+/** The fields that choose an open class list or name a new one; with `none`, there is also the choice of no course.
+ * @type {(gateway: TeacherGateway, options?: {none?: boolean, selected?: string, hint?: string}) => Promise<CourseChoice>} */
+export async function createCourseChoice(gateway, { none = false, selected, hint } = {}) {
+  /** @type {CourseList} */
+  const { courses: all } = await gateway.call("GET", "v1/courses");
+  const courses = all.filter(({ platform, archived }) => !platform && !archived);
+  const options = courses.map(({ id, name }) => el("option", { value: id, selected: id === selected }, name));
+  const fresh = el("option", {}, "A new course…");
+  const select = el("select", {}, none ? el("option", {}, "No course") : "", ...options, fresh);
+  const name = createNameInput();
+  const fields = [
+    labelField("course", "Course", select, hint),
+    labelField("course-name", "Name of the course", name),
+  ];
+  const follow = () => {
+    fields[1].hidden = name.disabled = !fresh.selected;
   };
+  select.addEventListener("change", follow);
+  follow();
+  const read = () => {
+    if (!fresh.selected) return courses.find(({ id }) => id === select.value);
+    // A new course with the name of a known one is that course.
+    const known = courses.find((each) => each.name.toLowerCase() === name.value.trim().toLowerCase());
+    return { name: name.value.trim(), students: 0, ...known, id: "" };
+  };
+  return { select, name, fields, read };
+}
 
 /** Say for each group from when it can read the task. A closed exercise can still be read.
  * @param {Viewers[]} groups */

@@ -13,11 +13,10 @@ import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
 import { baseName, bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
+import { GatewayError } from "./requests.js";
 import { drawStatement } from "./statement.js";
-import { GatewayError } from "./student.js";
 import { escapePattern, findEmptyCall, listRows, matches, setNames, TestRows } from "./test-rows.js";
 import { count } from "./text.js";
-import { FieldRefusal } from "./token-gateway.js";
 
 /** @typedef {import("./folder-draft.js").Part | "points"} Tab */
 /** The last check. `edits` is the draft's count when it was sent.
@@ -299,7 +298,7 @@ export class AuthorScreen {
     /** @type {(title: string, ...content: HTMLElement[]) => HTMLElement} */
     const draw = (title, ...content) =>
       el("div", { id: "refusal" }, el("h2", { class: "bad" }, title), ...content);
-    if (error instanceof FieldRefusal && error.doubts.length) {
+    if (error instanceof GatewayError && error.doubts.length) {
       const { fields, read } = askDoubts(error.doubts);
       const apply = () => this.#work(() => this.#answer(read()));
       const action = button({ class: "primary" }, apply, "Apply and check again");
@@ -543,12 +542,8 @@ export class AuthorScreen {
   async #download() {
     await this.#writeSettings();
     const { folder } = this.#draft;
-    const response = await this.#owner.gateway.send(
-      "POST",
-      "v1/authoring/archives",
-      { folder },
-      "application/zip",
-    );
+    const options = { body: { folder }, accept: "application/zip" };
+    const response = await this.#owner.gateway.send("v1/authoring/archives", options);
     download(`${folder.name}.zip`, await response.blob());
   }
 

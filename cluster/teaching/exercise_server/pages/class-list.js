@@ -1,7 +1,7 @@
 // Enrols the students of a class list. The gateway reads the list, as `javacluster courses links` does.
 
 import { el } from "./dom.js";
-import { labelField, showForm } from "./form-dialog.js";
+import { labelField, showForm } from "./forms.js";
 import { capitalize, drawText } from "./hints.js";
 import { count, listNames, toBase64 } from "./text.js";
 

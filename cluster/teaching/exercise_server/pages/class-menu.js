@@ -3,27 +3,12 @@
 import { drawQuestion } from "./class-list.js";
 import { menu } from "./dialogs.js";
 import { button, el } from "./dom.js";
-import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
-import { formatError, formatShare, nameStudent } from "./grade-notes.js";
-import { drawText } from "./hints.js";
-import { GatewayError } from "./student.js";
+import { confirmChange, createNameInput, finishChange, labelField, showForm, showMessage } from "./forms.js";
+import { nameStudent } from "./grade-notes.js";
+import { GatewayError } from "./requests.js";
 import { drawLinkField, linkCourse, warnOfLoopback } from "./student-links.js";
 
-const LISTED_MAX = 50;
 const TEXT_MAX = 200;
-
-/** @param {Pick<ClassChange, "description" | "warnings" | "changed_grades">} change */
-export function drawPreview({ description, warnings, changed_grades: grades }) {
-  const lines = [
-    ...warnings.map((text) => el("li", {}, ...drawText(text))),
-    ...grades.map((one) =>
-      el("li", {}, `${nameStudent(one)}: ${formatShare(one.before)} becomes ${formatShare(one.after)}`),
-    ),
-  ];
-  const more = lines.length > LISTED_MAX ? el("li", {}, `and ${lines.length - LISTED_MAX} more`) : "";
-  const list = el("ul", { class: "consequences" }, ...lines.slice(0, LISTED_MAX), more);
-  return [el("p", {}, description), lines.length ? list : ""];
-}
 
 export class ClassMenu {
   /** Belongs into the toolbar. */
@@ -139,16 +124,11 @@ export class ClassMenu {
   /** Show the gateway's preview of a change, and make it if the teacher confirms.
    * @type {(route: string, body: object, action: string) => Promise<void>} */
   async #change(route, body, action) {
-    this.#notice.clear();
-    try {
-      const content = drawPreview(await this.#call("PATCH", route, { ...body, dry_run: true }));
-      const send = () => this.#call("PATCH", route, body);
-      if (!(await showForm(this.#page.root, { title: `${action}?`, content, action, send }))) return;
-      await this.#page.refresh();
-      this.#notice.show("The class was changed.");
-    } catch (error) {
-      this.#notice.show(formatError(error), { error: true });
-    }
+    const form = { title: `${action}?`, action };
+    const dialog = confirmChange(this.#page.root, form, (more) =>
+      this.#call("PATCH", route, { ...body, ...more }),
+    );
+    await finishChange(this.#page, this.#notice, dialog, "The class was changed.");
   }
 
   async #enrol() {

@@ -1,13 +1,18 @@
 // The dialogs that change rules, release results, and change extensions and manual points.
 
-import { el } from "./dom.js";
-import { showForm } from "./form-dialog.js";
-import { choiceField, editFields, lineField, numberField, textField, timeField } from "./forms.js";
+import {
+  choiceField,
+  confirmChange,
+  editFields,
+  lineField,
+  numberField,
+  textField,
+  timeField,
+} from "./forms.js";
 import { formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
-import { drawPreview } from "./preview.js";
+import { hasStatus } from "./requests.js";
 import { read, write } from "./storage.js";
-import { GatewayError } from "./student.js";
 import { nameItem } from "./teacher-storage.js";
 
 /** @typedef {import("./rule-groups.js").RuleGroup} RuleGroup */
@@ -57,17 +62,11 @@ export function editRules({ root, gateway }, group) {
 
 /** Release the sealed results. `now` is the gateway's time, since the teacher's clock may be wrong.
  * @type {(page: TeacherPage, group: RuleGroup, now: string) => Promise<unknown>} */
-export async function releaseResults({ root, gateway }, { path, audience }, now) {
-  /** @type {Exercise} */
-  const preview = await gateway.call("PATCH", path, { release: now, dry_run: true });
+export function releaseResults({ root, gateway }, { path, audience }, now) {
   const text =
     "Students then see their results and marks, and a learning platform gets the grades. An unmarked student gets the grade once it is marked. The release waits for each student's deadline.";
-  return showForm(root, {
-    title: `Release the results for ${audience}?`,
-    content: [el("p", {}, text), el("div", { id: "preview" }, ...drawPreview(preview))],
-    action: "Release now",
-    send: () => gateway.call("PATCH", path, { release: now }),
-  });
+  const form = { title: `Release the results for ${audience}?`, text, action: "Release now" };
+  return confirmChange(root, form, (more) => gateway.call("PATCH", path, { release: now, ...more }));
 }
 
 /** @typedef {(method: string, body?: object) => Promise<StudentDetails>} CallStudent */
@@ -93,7 +92,7 @@ function guardAgainstOverwriting(call, student, names) {
     try {
       return await call("PATCH", { ...changes, expected });
     } catch (error) {
-      if (!(error instanceof GatewayError && error.status === 409)) throw error;
+      if (!hasStatus(error, 409)) throw error;
       seen = (await call("GET")).student.adjustments;
       if (names.every((name) => seen[name] === expected[name])) throw error;
       throw new Error(`${formatError(error)} Save again to store your changes anyway`);

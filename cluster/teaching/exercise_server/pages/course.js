@@ -1,9 +1,7 @@
 // A student's course page: the exercises of the term, with their deadlines and points.
 
-import { requireBrowser } from "./browser.js";
 import { $, button, el } from "./dom.js";
 import { nameOwner } from "./exercise-link.js";
-import { OWN_URL } from "./gateway.js";
 import {
   drawComment,
   drawFacts,
@@ -19,13 +17,11 @@ import {
   listDeadlines,
   scalePoints,
 } from "./grade-notes.js";
-import { setUpTheme } from "./header.js";
+import { setUpLinkPage } from "./header.js";
 import { capitalize } from "./hints.js";
-import { LinkGateway } from "./link-gateway.js";
 import { explainWithheld } from "./marks.js";
-import { offerOwnTab } from "./own-tab.js";
+import { ExerciseGateway, hasStatus } from "./requests.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
-import { GatewayError } from "./student.js";
 import { noteCourse, Student } from "./student-storage.js";
 
 const REFRESH_MS = 60_000;
@@ -104,15 +100,12 @@ let timer = 0;
 function draw() {
   const { view, error } = state;
   if (!view) {
-    const title = isRefusal(error) ? "No access" : "The course can't be loaded";
+    const title = hasStatus(error, 401) ? "No access" : "The course can't be loaded";
     return [drawState(title, formatError(error), button({}, refresh, "Try again"))];
   }
   const stale = error ? `This page is not up to date. ${formatError(error)}` : "";
   return [stale && el("p", { id: "stale", role: "status" }, stale), ...drawCourse(view)];
 }
-
-/** @param {unknown} error */
-const isRefusal = (error) => error instanceof GatewayError && error.status === 401;
 
 /** Load the course, and again whenever it may have changed. A dropped student may be readmitted. */
 async function refresh() {
@@ -122,7 +115,7 @@ async function refresh() {
   let delays = [REFRESH_MS];
   try {
     /** @type {CourseView} */
-    const view = await new LinkGateway(OWN_URL, credential).call("GET", "v1/student/course");
+    const view = await new ExerciseGateway(credential).call("GET", "v1/student/course");
     if (isSignedOut()) return;
     state = { view };
     $("title").textContent = view.name;
@@ -132,7 +125,7 @@ async function refresh() {
     noteCourse(nameOwner(credential), Object.fromEntries(titles));
     delays = [REFRESH_MS, ...view.exercises.map(({ rules }) => findNextChange(rules, Date.parse(view.now)))];
   } catch (error) {
-    state = { view: isRefusal(error) ? undefined : state.view, error };
+    state = { view: hasStatus(error, 401) ? undefined : state.view, error };
   }
   show(draw());
   clearTimeout(timer);
@@ -146,10 +139,7 @@ function show(parts) {
   if (!drawn.isEqualNode($("course"))) $("course").replaceChildren(...drawn.childNodes);
 }
 
-requireBrowser();
-setUpTheme();
-offerOwnTab();
-window.addEventListener("hashchange", () => location.reload());
+setUpLinkPage();
 // The browser restores this page from its cache after the student has earned points.
 window.addEventListener("pageshow", ({ persisted }) => persisted && refresh());
 document.addEventListener("visibilitychange", () => document.hidden || refresh());

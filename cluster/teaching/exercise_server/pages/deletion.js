@@ -1,7 +1,7 @@
 // The dialog that deletes an exercise.
 
 import { el } from "./dom.js";
-import { labelField, showForm } from "./form-dialog.js";
+import { labelField, showForm } from "./forms.js";
 import { count } from "./text.js";
 
 /** Ask, and delete an exercise in all its courses. Students' work is deleted only after its name was typed.

@@ -1,7 +1,7 @@
 // Doubts about points, each as a choice of its answers.
 
 import { el } from "./dom.js";
-import { showForm, showMessage } from "./form-dialog.js";
+import { showForm, showMessage } from "./forms.js";
 import { capitalize, drawText } from "./hints.js";
 
 /** Return a change of assignment.yml. JSON is YAML too.

@@ -2,7 +2,7 @@
 
 import { computeRevision, readOwnFiles } from "./drafts.js";
 import { formatDate } from "./grade-notes.js";
-import { GatewayError } from "./student.js";
+import { GatewayError } from "./requests.js";
 import { messageOf } from "./text.js";
 
 /** A draft is saved after this pause in typing, and at least once in the longer time. */

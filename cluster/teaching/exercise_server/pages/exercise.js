@@ -2,33 +2,28 @@
 
 import { addAnnouncer } from "./announcer.js";
 import { Assignment, explainRefusal } from "./assignment.js";
-import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
 import { Countdown } from "./countdown.js";
 import { $, button, el } from "./dom.js";
 import { DraftPanel } from "./draft-panel.js";
 import { Drafts } from "./drafts.js";
 import { parseLink } from "./exercise-link.js";
-import { OWN_URL } from "./gateway.js";
 import { drawState } from "./grades.js";
-import { setUpTheme } from "./header.js";
+import { setUpLinkPage } from "./header.js";
 import { capitalize } from "./hints.js";
 import { mount } from "./mount.js";
-import { offerOwnTab } from "./own-tab.js";
 import { Playground } from "./playground.js";
+import { hasStatus } from "./requests.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { addHeightSplitter } from "./splitter.js";
-import { GatewayError, StudentGateway } from "./student.js";
+import { StudentGateway } from "./student.js";
 import { claimDrafts, Student } from "./student-storage.js";
 import { messageOf } from "./text.js";
 
 const OPENING_POLL_MS = 60_000;
 const NOT_STORED = "This browser can't keep a draft here. Submit or download your code before you leave.";
 
-requireBrowser();
-setUpTheme();
-offerOwnTab();
-window.addEventListener("hashchange", () => location.reload());
+setUpLinkPage();
 const { parent: root, createEditor } = await mount($("host"), "page", [
   "exercise.css",
   "statement.css",
@@ -70,7 +65,7 @@ async function waitForOpening(gateway) {
 async function start(link) {
   const student = new Student(link.owner);
   if (!beginSession(student)) return;
-  const gateway = new StudentGateway(OWN_URL, link);
+  const gateway = new StudentGateway(link);
   const countdown = new Countdown(root, gateway);
   const view = await waitForOpening(gateway);
   gateway.locked = new Set(view.files.filter(({ locked }) => locked).map(({ name }) => name));
@@ -115,7 +110,7 @@ if (link) {
   showState("Loading the exercise", "", "busy");
   await start(link).catch((error) => {
     const text = `${capitalize(messageOf(error))}.`;
-    const isRefused = error instanceof GatewayError && error.status === 401;
+    const isRefused = hasStatus(error, 401);
     const retry = button({}, () => location.reload(), "Try again"); // a dropped student may be readmitted
     showState(isRefused ? "No access" : "The exercise can't be loaded", text, "caution", retry);
   });

@@ -2,8 +2,7 @@
 
 import { checkListField, editFields, numberField } from "./forms.js";
 import { formatError, nameStudent } from "./grade-notes.js";
-import { exercisePath } from "./link-gateway.js";
-import { GatewayError } from "./student.js";
+import { exercisePath, hasStatus } from "./requests.js";
 import { count } from "./text.js";
 
 const MINUTES = { min: 1, max: 7 * 24 * 60, required: true };
@@ -29,7 +28,7 @@ export function giveExtraTime({ root, gateway }, exercise, students) {
       try {
         return await gateway.call(method, exercisePath({ exercise }, `students/${student.number}`), body);
       } catch (error) {
-        if (!(error instanceof GatewayError && error.status === 429)) throw error;
+        if (!hasStatus(error, 429)) throw error;
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }

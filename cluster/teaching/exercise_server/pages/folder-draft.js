@@ -4,7 +4,6 @@ import { convertData } from "./disk.js";
 import { createDraftKey, FolderSaver, fetchSaved } from "./folder-saver.js";
 import { formatSize, keepBytes } from "./text.js";
 
-/** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
 /** @typedef {"statement" | "solution" | "starter" | "rows" | "junit" | "other"} Part */
 /** @typedef {ProjectFile & {part: Part}} FolderFile */
 /** The exercise that a draft corrects. `revision` names the version from which the editing began.
@@ -72,7 +71,7 @@ export class FolderDraft extends EventTarget {
   #settling = Promise.resolve();
 
   /**
-   * @param {TokenGateway} gateway
+   * @param {TeacherGateway} gateway
    * @param {DraftState} state
    * @param {{key: string, revision: string}} [stored] where the gateway keeps it
    */
@@ -89,7 +88,7 @@ export class FolderDraft extends EventTarget {
     this.saver = new FolderSaver(gateway, stored, read, () => this.dispatchEvent(new Event("change")));
   }
 
-  /** @type {(gateway: TokenGateway, opened: OpenedFolder, origin: Origin | null) => FolderDraft} */
+  /** @type {(gateway: TeacherGateway, opened: OpenedFolder, origin: Origin | null) => FolderDraft} */
   static open(gateway, { folder, settings_file, statement_file, roles }, origin) {
     /** @type {FolderFile[]} */
     const files = decodeFolder(folder).map((file) => ({
@@ -109,7 +108,7 @@ export class FolderDraft extends EventTarget {
     return draft;
   }
 
-  /** @type {(gateway: TokenGateway, key: string) => Promise<FolderDraft>} */
+  /** @type {(gateway: TeacherGateway, key: string) => Promise<FolderDraft>} */
   static async restore(gateway, key) {
     const { revision, content } = await fetchSaved(gateway, key);
     return new FolderDraft(gateway, JSON.parse(content), { key, revision });

@@ -1,7 +1,7 @@
 // Fields for the keys of assignment.yml that give points and limit time. The gateway judges their values.
 
 import { button, el, icon, iconButton } from "./dom.js";
-import { labelField } from "./form-dialog.js";
+import { labelField } from "./forms.js";
 import { escapePattern, listRows } from "./test-rows.js";
 
 /** @typedef {import("./folder-draft.js").FolderDraft} FolderDraft */

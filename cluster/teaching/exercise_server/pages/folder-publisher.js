@@ -2,8 +2,7 @@
 
 import { digest } from "./digest.js";
 import { decodeFolder, encodeFolder } from "./folder-draft.js";
-import { GatewayError } from "./student.js";
-import { concernsField } from "./token-gateway.js";
+import { concernsField, GatewayError } from "./requests.js";
 
 /** @typedef {{name: string, revision: string, folder: ReturnType<typeof encodeFolder>}} Publication */
 
@@ -33,7 +32,7 @@ export class FolderPublisher {
   #unanswered = null;
 
   /**
-   * @param {import("./token-gateway.js").TokenGateway} gateway
+   * @param {TeacherGateway} gateway
    * @param {import("./folder-draft.js").FolderDraft} draft
    */
   constructor(gateway, draft) {

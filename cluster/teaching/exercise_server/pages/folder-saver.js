@@ -1,9 +1,7 @@
 // Keeps a draft on the gateway. The browser stores nothing, because a draft has the solution.
 
 import { formatError } from "./grade-notes.js";
-import { concernsField } from "./token-gateway.js";
-
-/** @typedef {import("./token-gateway.js").TokenGateway} TokenGateway */
+import { concernsField } from "./requests.js";
 
 const DRAFTS = "v1/authoring/drafts";
 const DELAY_MS = 800;
@@ -19,7 +17,7 @@ export const createDraftKey = () => `draft-${drawRandom()}`;
 /** @param {string} key */
 export const isExerciseKey = (key) => !key.startsWith("draft-");
 
-/** @type {(gateway: TokenGateway) => Promise<FolderDraftList["drafts"]>} */
+/** @type {(gateway: TeacherGateway) => Promise<FolderDraftList["drafts"]>} */
 export async function listSaved(gateway) {
   try {
     return (await gateway.call("GET", DRAFTS)).drafts;
@@ -29,11 +27,11 @@ export async function listSaved(gateway) {
   }
 }
 
-/** @type {(gateway: TokenGateway, key: string) => Promise<{revision: string, content: string}>} */
+/** @type {(gateway: TeacherGateway, key: string) => Promise<{revision: string, content: string}>} */
 export const fetchSaved = (gateway, key) => gateway.call("GET", `${DRAFTS}/${key}`);
 
 /** Delete a draft, unless it has changed since that revision.
- * @type {(gateway: TokenGateway, key: string, revision: string) => Promise<unknown>} */
+ * @type {(gateway: TeacherGateway, key: string, revision: string) => Promise<unknown>} */
 export const deleteSaved = (gateway, key, revision) =>
   gateway.call("DELETE", `${DRAFTS}/${key}?revision=${encodeURIComponent(revision)}`);
 
@@ -57,7 +55,7 @@ export class FolderSaver {
   #queue = Promise.resolve();
 
   /**
-   * @param {TokenGateway} gateway
+   * @param {TeacherGateway} gateway
    * @param {{key: string, revision: string}} stored the revision is empty if the gateway has no such draft
    * @param {() => {title: string, content: string}} read
    * @param {() => void} notify is called after each try

@@ -1,5 +1,6 @@
-// A dialog that edits some fields of a record, and sends those that were changed.
+// The fields and the form dialogs of the teacher's page.
 
+import { openDialog } from "./dialogs.js";
 import { button, el } from "./dom.js";
 import { formatError } from "./grade-notes.js";
 import { drawPreview } from "./preview.js";
@@ -112,36 +113,98 @@ export function checkListField(name, label, choices) {
   return { name, label, hint: "", control, element, read };
 }
 
-/** @param {Field} field */
-function drawField({ name, label, hint, control, element }) {
-  if (element) return element;
+/** A field for a name, which the gateway limits to 200 characters. */
+export const createNameInput = (value = "") =>
+  el("input", {
+    type: "text",
+    value,
+    required: true,
+    maxlength: 200,
+    autocomplete: "off",
+    pattern: ".*\\S.*",
+  });
+
+/** @type {(name: string, label: string, control: HTMLElement, hint?: string) => HTMLElement} */
+export function labelField(name, label, control, hint = "") {
   const id = `field-${name}`;
   Object.assign(control, { id, name });
   control.setAttribute("aria-describedby", `${id}-hint`);
-  const clear = () => {
-    control.value = "";
-    control.dispatchEvent(new Event("input", { bubbles: true }));
-  };
+  const clear = () =>
+    Object.assign(control, { value: "" }).dispatchEvent(new Event("input", { bubbles: true }));
   return el(
     "div",
     { class: "field" },
     el("label", { for: id }, label),
     control,
-    control.type === "datetime-local" ? button({ "aria-label": `Clear ${label}` }, clear, "Clear") : "",
+    control.matches("[type=datetime-local]")
+      ? button({ "aria-label": `Clear ${label}` }, clear, "Clear")
+      : "",
     el("span", { id: `${id}-hint`, class: "muted" }, hint),
   );
 }
 
-/** Show a modal dialog, and resolve when it has closed.
- * @type {(parent: ParentNode, dialog: HTMLDialogElement) => Promise<void>} */
-export function showDialog(parent, dialog) {
-  parent.append(dialog);
-  dialog.showModal();
-  if (!dialog.querySelector("input:focus, textarea:focus")) {
-    dialog.tabIndex = -1;
-    dialog.focus(); // Orca says nothing if a button gets the first focus
-  }
-  return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.remove())));
+/** @param {Field} field */
+export const drawField = ({ name, label, hint, control, element }) =>
+  element ?? labelField(name, label, control, hint);
+
+/** Show a form, and return the result of `send`; null if it was cancelled.
+ * The form stays open during the request, after a refusal, and if `send` returns null.
+ * @template T
+ * @param {ParentNode} parent
+ * @param {{title: string, text?: string, content: (Node | string)[], action: string | Text, send: (dialog: HTMLDialogElement) => Promise<T | null>}} form
+ * @returns {Promise<T | null>} */
+export async function showForm(parent, { title, text, content, action, send }) {
+  const error = el("p", { class: "bad lines", role: "alert" });
+  const progress = el("span", { class: "muted", role: "status" });
+  const form = el("form");
+  const actions = [el("button", { class: "primary" }, action)];
+  const { dialog, exit, closed } = openDialog(parent, {
+    title,
+    text,
+    form,
+    content: [...content, error],
+    actions,
+  });
+  exit.before(progress);
+  /** @type {Promise<T | null>} */
+  let sending = Promise.resolve(null);
+  const submit = async () => {
+    exit.disabled = true;
+    error.textContent = "";
+    progress.textContent = "Please wait…";
+    try {
+      const result = await send(dialog);
+      if (result !== null) dialog.close();
+      return result;
+    } catch (refusal) {
+      error.textContent = formatError(refusal);
+      return null;
+    } finally {
+      exit.disabled = false;
+      progress.textContent = "";
+    }
+  };
+  dialog.addEventListener("cancel", (event) => exit.disabled && event.preventDefault());
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    if (!exit.disabled) sending = submit();
+  });
+  await closed;
+  return sending; // the browser's Back button may have closed the dialog during the request
+}
+
+/** Show the gateway's preview of a change, and make the change if the teacher confirms. `send` adds its fields.
+ * @type {(parent: ParentNode, form: {title: string, text?: string, action: string}, send: (fields?: object) => Promise<any>) => Promise<unknown>} */
+export async function confirmChange(parent, form, send) {
+  const preview = await send({ dry_run: true });
+  const content = [el("div", { id: "preview" }, ...drawPreview(preview))];
+  return showForm(parent, { text: preview.description, ...form, content, send: () => send() });
+}
+
+/** Show a dialog that only has to be closed.
+ * @type {(parent: ParentNode, title: string, ...content: (Node | string)[]) => Promise<void>} */
+export async function showMessage(parent, title, ...content) {
+  await openDialog(parent, { title, form: el("form", { method: "dialog" }), content, leave: "Close" }).closed;
 }
 
 /**
@@ -156,74 +219,56 @@ export function showDialog(parent, dialog) {
  */
 
 /** @param {Field[]} fields */
-const readFields = (fields) => Object.fromEntries(fields.map(({ name, read }) => [name, read()]));
+export const readFields = (fields) => Object.fromEntries(fields.map(({ name, read }) => [name, read()]));
 
-/** Return the response of `save`, or null if nothing was saved. After a refusal, the dialog stays open.
+/** Edit some fields of a record, and send those that were changed; see `showForm`.
  * A preview that has warnings or changed grades is shown first, and the next click saves.
  * @template T
  * @param {ParentNode} parent
  * @param {Form<T>} form
  * @returns {Promise<T | null>} */
-export async function editFields(parent, { title, text, fields, notes = [], save, preview }) {
+export function editFields(parent, { title, text, fields, notes = [], save, preview }) {
   const initial = fields.map(({ control }) => control.value);
-  const error = el("p", { class: "bad", role: "alert" });
   const effects = el("div", { id: "preview", role: "status" });
-  const submit = el("button", { class: "primary" }, "Save");
-  const actions = el(
-    "div",
-    { class: "actions" },
-    button({}, () => dialog.close(), "Cancel"),
-    submit,
-  );
-  const form = el("form", {}, ...[...fields, ...notes].map(drawField), effects, error, actions);
-  /** @type {HTMLDialogElement} */
-  const dialog = el(
-    "dialog",
-    { "aria-label": title, "aria-describedby": "dialog-text" },
-    el("h2", {}, title),
-    el("p", { id: "dialog-text" }, text),
-    form,
-  );
-  /** @type {Promise<T> | null} */
-  let saving = null;
-  let isBusy = false;
+  const action = new Text("Save");
   /** The changes whose preview is shown, as JSON. */
   let previewed = "";
   /** @type {(key: string, parts: HTMLElement[]) => void} */
   const showPreview = (key, parts) => {
     previewed = key;
     effects.replaceChildren(...parts);
-    submit.textContent = parts.length ? "Save anyway" : "Save";
+    action.data = parts.length ? "Save anyway" : "Save";
   };
-  const send = async () => {
+  /** @param {HTMLDialogElement} dialog */
+  const send = async (dialog) => {
     const changed = fields.filter(({ control }, index) => control.value !== initial[index]);
-    if (!changed.length) return dialog.close();
+    if (!changed.length) {
+      dialog.close();
+      return null;
+    }
     const changes = readFields([...changed, ...notes]);
     const key = JSON.stringify(changes);
     if (preview && key !== previewed) {
-      const parts = drawPreview(await preview(changes));
-      showPreview(key, parts);
-      if (parts.length) return actions.scrollIntoView({ block: "nearest" });
-      if (!dialog.open) return;
+      showPreview(key, drawPreview(await preview(changes)));
+      action.parentElement?.scrollIntoView({ block: "nearest" });
+      if (effects.hasChildNodes() || !dialog.open) return null;
     }
-    saving = save(changes);
-    await saving;
-    dialog.close();
+    return save(changes);
   };
-  form.addEventListener("input", () => showPreview("", []));
-  form.addEventListener("submit", async (event) => {
-    event.preventDefault();
-    if (isBusy) return;
-    isBusy = true;
-    error.textContent = "";
-    try {
-      await send();
-    } catch (refusal) {
-      saving = null;
-      error.textContent = formatError(refusal);
-    }
-    isBusy = false;
-  });
-  await showDialog(parent, dialog);
-  return saving; // the dialog may have been closed during the request
+  const content = [...fields, ...notes].map(drawField);
+  for (const field of content) field.addEventListener("input", () => showPreview("", []));
+  return showForm(parent, { title, text, content: [...content, effects], action, send });
+}
+
+/** Wait for a dialog. Refresh the page, and if it has stored something, show `success` or else the dialog's text.
+ * @type {(page: TeacherPage, notice: import("./dialogs.js").Notice, dialog: Promise<unknown>, success?: string) => Promise<void>} */
+export async function finishChange(page, notice, dialog, success) {
+  notice.clear();
+  try {
+    const stored = await dialog;
+    await page.refresh();
+    if (stored && success !== "") notice.show(success ?? String(stored));
+  } catch (error) {
+    notice.show(formatError(error), { error: true });
+  }
 }

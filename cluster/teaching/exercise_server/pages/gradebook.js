@@ -4,16 +4,17 @@ import { editRules, releaseResults } from "./corrections.js";
 import { exportMenu } from "./csv.js";
 import { deleteExercise } from "./deletion.js";
 import { menu, Notice } from "./dialogs.js";
-import { button, el, icon, keepFocus } from "./dom.js";
+import { button, el, icon, redraw } from "./dom.js";
 import { collectDoubts, decideDoubts } from "./doubts.js";
 import { giveExtraTime } from "./extra-time.js";
-import { drawFacts, formatError, formatPoints, hasPassed, scalePoints } from "./grade-notes.js";
+import { finishChange } from "./forms.js";
+import { drawFacts, formatPoints, hasPassed, scalePoints } from "./grade-notes.js";
 import { FILTERS, filterFailing, labelTests, listColumns } from "./gradebook-columns.js";
 import { drawBar } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
 import { invite } from "./invitation.js";
-import { exercisePath } from "./link-gateway.js";
 import { describeRegrade, reviewRegrade } from "./regrade.js";
+import { exercisePath } from "./requests.js";
 import { drawRuleGroup, listRuleGroups } from "./rule-groups.js";
 import { StudentTable } from "./student-table.js";
 import { count } from "./text.js";
@@ -145,16 +146,15 @@ export class GradebookScreen {
     );
     this.table.show(this.#rows, columns, [...Object.values(FILTERS), ...labels.map(filterFailing)]);
     const groups = listRuleGroups(book.exercise, this.#page.view.course?.id ?? this.#place.course);
-    keepFocus(this.#changes, () => this.#changes.replaceChildren(...this.#drawChanges(groups, book.now)));
+    redraw(this.#changes, ...this.#drawChanges(groups, book.now));
     this.#drawCourses(book.exercise);
-    keepFocus(this.#regrade, () => this.#drawRegrade(book.exercise, regrade));
-    keepFocus(this.#doubts, () => this.#drawDoubts(book.exercise));
-    keepFocus(this.#summary, () =>
-      this.#summary.replaceChildren(
-        this.#drawTiles(book),
-        el("dl", { id: "rules" }, ...this.#drawRules(book.exercise, groups)),
-        ...this.#drawRates(book, labels),
-      ),
+    this.#drawRegrade(book.exercise, regrade);
+    this.#drawDoubts(book.exercise);
+    redraw(
+      this.#summary,
+      this.#drawTiles(book),
+      el("dl", { id: "rules" }, ...this.#drawRules(book.exercise, groups)),
+      ...this.#drawRates(book, labels),
     );
   }
 
@@ -230,7 +230,7 @@ export class GradebookScreen {
         : describeRegrade(regrade);
     const action =
       state === "applying" ? "" : button({}, () => this.#reviewRegrade(), "Show who gains and loses");
-    this.#regrade.replaceChildren(el("span", {}, text), action);
+    redraw(this.#regrade, el("span", {}, text), action);
   }
 
   /** @param {Exercise} exercise */
@@ -241,7 +241,8 @@ export class GradebookScreen {
       doubts.length > 0 && "New attempts get no points until you decide.",
       withheld && `In doubt, and neither exported nor sent: ${count(withheld, "grade")}.`,
     ];
-    this.#doubts.replaceChildren(
+    redraw(
+      this.#doubts,
       ...texts.flatMap((text) => (text ? [el("span", {}, ...drawText(text))] : [])),
       all.length ? button({}, () => decideDoubts(this.#page, id, all), "Decide…") : "",
     );
@@ -305,17 +306,9 @@ export class GradebookScreen {
     return [el("h2", {}, `Pass rates of ${count(graded, "student")}`), el("ul", { id: "rates" }, ...items)];
   }
 
-  /** Wait for a dialog, and show the effect of what it has stored. Without `success`, the dialog returns the text.
-   * @type {(dialog: Promise<unknown>, success?: string) => Promise<void>} */
-  async #finish(dialog, success) {
-    this.#notice.clear();
-    try {
-      const stored = await dialog;
-      await this.#page.refresh();
-      if (stored) this.#notice.show(success ?? String(stored));
-    } catch (error) {
-      this.#notice.show(formatError(error), { error: true });
-    }
+  /** @type {(dialog: Promise<unknown>, success?: string) => Promise<void>} */
+  #finish(dialog, success) {
+    return finishChange(this.#page, this.#notice, dialog, success);
   }
 
   /** A teacher's link gets no trial, so it shows the task only through the practice link. */

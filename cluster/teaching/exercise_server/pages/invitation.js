@@ -1,8 +1,7 @@
 // The dialog that makes or revokes a link to the teacher's page for a colleague or an assistant.
 
 import { button, el } from "./dom.js";
-import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
-import { choiceField } from "./forms.js";
+import { choiceField, createNameInput, drawField, labelField, showForm, showMessage } from "./forms.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { drawLinkField, linkTeacher, warnOfLoopback } from "./student-links.js";
 
@@ -46,7 +45,7 @@ export async function invite({ root, gateway }, { exercise, course }, subject) {
   const content = [
     el("p", {}, "Whoever has the link can change grades, and read code and sealed results."),
     labelField("name", "Name", name, "Each change that is made with the link gets this name."),
-    ...[role, validity].map((field) => labelField(field.name, field.label, field.control)),
+    ...[role, validity].map(drawField),
     invited,
   ];
   gateway.call("GET", "v1/teacher/links").then(showInvited, (error) => invited.before(formatError(error)));

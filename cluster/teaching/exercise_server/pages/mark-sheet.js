@@ -10,7 +10,7 @@ import { numberField } from "./forms.js";
 import { formatDate, formatError, formatPoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
 import { drawLineComments } from "./marks.js";
-import { GatewayError } from "./student.js";
+import { GatewayError } from "./requests.js";
 
 /** @typedef {import("./marks.js").LineComment} LineComment */
 

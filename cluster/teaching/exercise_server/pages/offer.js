@@ -2,7 +2,7 @@
 
 import { drawAudience } from "./audience.js";
 import { el } from "./dom.js";
-import { showMessage } from "./form-dialog.js";
+import { showMessage } from "./forms.js";
 import { formatDate } from "./grade-notes.js";
 import { drawLinkField } from "./student-links.js";
 

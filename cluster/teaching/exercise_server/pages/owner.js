@@ -1,6 +1,6 @@
 // What a token can do on the teacher's page, beyond a teacher's link: the start page, the editor, and classes.
 
-import { createOpening, listViewers, nameClass } from "./audience.js";
+import { createCourseChoice, createOpening, listViewers, nameClass } from "./audience.js";
 import { AuthorScreen } from "./author-screen.js";
 import { importClassList } from "./class-list.js";
 import { confirm } from "./dialogs.js";
@@ -8,16 +8,22 @@ import { button, el, icon } from "./dom.js";
 import { FolderChoiceScreen } from "./folder-choice.js";
 import { FolderDraft, NEW } from "./folder-draft.js";
 import { deleteSaved, isExerciseKey, listSaved } from "./folder-saver.js";
-import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
-import { editFields, lineField, numberField } from "./forms.js";
+import {
+  createNameInput,
+  editFields,
+  labelField,
+  lineField,
+  numberField,
+  showForm,
+  showMessage,
+} from "./forms.js";
 import { formatError } from "./grade-notes.js";
-import { exercisePath } from "./link-gateway.js";
 import { showOffer } from "./offer.js";
 import { showLinks } from "./publication.js";
 import { reviewRegrade } from "./regrade.js";
+import { concernsField, exercisePath } from "./requests.js";
 import { StartScreen } from "./start-screen.js";
 import { showClassLinks } from "./student-links.js";
-import { concernsField } from "./token-gateway.js";
 
 /** @typedef {Pick<Course, "id" | "name">} NamedCourse */
 
@@ -41,7 +47,7 @@ export class Owner {
   answers = new Map();
 
   /**
-   * @param {import("./token-gateway.js").TokenGateway} gateway
+   * @param {TeacherGateway} gateway
    * @param {AuthoringLimits | null} limits null if the gateway reads no folders
    * @param {string} refusal the reason for that
    */
@@ -224,7 +230,7 @@ export class Owner {
       text: "The new course gets the exercises and their rules, but no students.",
       fields: [name],
       notes: [numberField("days", "Days later", 182, days, "All times move. 182 or 364 keeps the weekdays")],
-      preview: async (fields) => ({ ...(await copy({ ...fields, dry_run: true })), changed_grades: [] }),
+      preview: (fields) => copy({ ...fields, dry_run: true }),
       save: copy,
     });
     if (copied) this.page.go({ scope: copied.course.id });
@@ -261,31 +267,20 @@ export class Owner {
   /** @param {Exercise} exercise */
   addToCourse(exercise) {
     return this.#attempt(async () => {
-      /** @type {CourseList} */
-      const { courses: all } = await this.gateway.call("GET", "v1/courses");
-      const courses = all.filter(({ platform, archived }) => !platform && !archived);
-      const options = courses.map(({ id, name }) => el("option", { value: id }, name));
-      const select = el("select", {}, ...options, el("option", { value: "" }, "A new course…"));
-      const name = createNameInput();
-      const nameField = labelField("course-name", "Name of the course", name);
-      const follow = () => {
-        nameField.hidden = name.disabled = Boolean(select.value);
-      };
-      select.addEventListener("change", follow);
-      follow();
+      const course = await createCourseChoice(this.gateway);
       const opening = createOpening((rules) => [
-        { who: nameClass(courses[select.selectedIndex] ?? { name: name.value.trim(), students: 0 }), rules },
+        { who: nameClass(/** @type {Course} */ (course.read())), rules },
         ...listViewers(exercise),
       ]);
-      opening.follow(select, name);
+      opening.follow(course.select, course.name);
       opening.inherit(exercise.rules);
       const send = async () => {
         const rules = opening.readChange();
-        const id = select.value || (await this.#addCourse(name.value.trim())).id;
+        const id = course.read()?.id || (await this.#addCourse(course.name.value.trim())).id;
         await this.gateway.call("PATCH", `v1/exercises/${exercise.id}/courses/${id}`, rules);
         return id;
       };
-      const content = [labelField("course", "Course", select), nameField, opening.field, opening.notice];
+      const content = [...course.fields, opening.field, opening.notice];
       const scope = await showForm(this.page.root, {
         title: `Add ${exercise.title} to a course`,
         content,

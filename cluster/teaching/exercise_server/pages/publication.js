@@ -1,10 +1,25 @@
 // The dialogs before and after Publish.
 
-import { createOpening, drawAudience, findNamed, listViewers, nameClass, PRACTISING } from "./audience.js";
+import {
+  createCourseChoice,
+  createOpening,
+  drawAudience,
+  listViewers,
+  nameClass,
+  PRACTISING,
+} from "./audience.js";
 import { drawRemarks, mentionWarnings, summarizeReport } from "./check-report.js";
 import { button, el } from "./dom.js";
-import { createNameInput, labelField, showForm, showMessage } from "./form-dialog.js";
-import { numberField, timeField } from "./forms.js";
+import {
+  createNameInput,
+  drawField,
+  labelField,
+  numberField,
+  readFields,
+  showForm,
+  showMessage,
+  timeField,
+} from "./forms.js";
 import { drawPreview } from "./preview.js";
 import { drawLinkField, linkExercise, warnOfLoopback } from "./student-links.js";
 import { count } from "./text.js";
@@ -33,21 +48,8 @@ const labelName = (input) =>
 /** Ask for the name, the course and the main rules of a new exercise, and publish it.
  * @type {(owner: Owner, checked: PublishedFolder, publish: Publish, statedName: string) => Promise<Outcome | null>} */
 export async function publishFirstVersion({ page, gateway, limits }, { report }, publish, statedName) {
-  /** @type {CourseList} */
-  const { courses: all } = await gateway.call("GET", "v1/courses");
-  const courses = all.filter(({ platform, archived }) => !platform && !archived);
-  const options = courses.map(({ id, name }) =>
-    el("option", { selected: id === page.view.course?.id }, name),
-  );
-  const course = el(
-    "select",
-    {},
-    el("option", {}, "No course"),
-    ...options,
-    el("option", {}, "A new course…"),
-  );
-  const courseName = createNameInput();
-  const courseField = labelField("course-name", "Name of the course", courseName);
+  const hint = "Its students get personal links, and their grades are kept.";
+  const course = await createCourseChoice(gateway, { none: true, selected: page.view.course?.id, hint });
   const name = createNameInput(statedName || proposeName(report.title));
   const practice = el("input", { type: "checkbox", name: "practice" });
   const rules = [
@@ -55,25 +57,21 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
     numberField("attempts", "Attempts", null, { min: 1, max: 1000, placeholder: "Any number" }),
   ];
   const followCourse = () => {
-    courseField.hidden = courseName.disabled = course.selectedIndex <= courses.length;
-    practice.checked = course.selectedIndex === 0;
+    practice.checked = !course.read();
   };
-  course.addEventListener("change", followCourse);
+  course.select.addEventListener("change", followCourse);
   followCourse();
-  const findCourse = () =>
-    courseName.disabled ? courses[course.selectedIndex - 1] : findNamed(courses, courseName.value);
   const opening = createOpening((rules) => {
-    const chosen = findCourse();
+    const chosen = course.read();
     const groups = [chosen ? nameClass(chosen) : "", practice.checked ? PRACTISING : ""];
     return groups.filter(Boolean).map((who) => ({ who, rules }));
   });
-  opening.follow(course, courseName, practice);
+  opening.follow(course.select, course.name, practice);
   const send = () => {
-    const values = Object.fromEntries(rules.map((rule) => [rule.name, rule.read()]));
     return publish({
       name: name.value.trim(),
-      course: findCourse()?.name,
-      rules: { ...values, opens: opening.read(), practice: practice.checked },
+      course: course.read()?.name,
+      rules: { ...readFields(rules), opens: opening.read(), practice: practice.checked },
     });
   };
   const practiceText = "Practice link: anyone who has it can submit, and nothing is recorded";
@@ -81,10 +79,9 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
     el("p", { class: "muted" }, `${summarizeReport(report)}.`),
     drawWarnings(report),
     labelName(name),
-    labelField("course", "Course", course, "Its students get personal links, and their grades are kept."),
-    courseField,
+    ...course.fields,
     opening.field,
-    ...rules.map((rule) => labelField(rule.name, rule.label, rule.control, rule.hint)),
+    ...rules.map(drawField),
     el("div", { class: "options" }, el("label", {}, practice, practiceText)),
     opening.notice,
     limits?.has_platform ? el("p", {}, "Nobody in a learning platform can see it until you offer it.") : "",

@@ -1,9 +1,10 @@
 // The dialog of a regrade: its progress, who gains and loses, and the teacher's decision.
 
+import { openDialog } from "./dialogs.js";
 import { button, el } from "./dom.js";
-import { showDialog } from "./forms.js";
-import { formatError, formatPoints, formatShare, scalePoints } from "./grade-notes.js";
+import { formatError, formatPoints, scalePoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
+import { drawGradeTable, drawShare } from "./preview.js";
 import { count } from "./text.js";
 
 const POLL_MS = 1000;
@@ -22,38 +23,16 @@ function drawPreview(students, keepHigher, withCourses) {
   const failures = effects.filter(({ isOpen }) => isOpen);
   const rescaled = effects.filter(({ effect }) => effect === "new maximum").length;
   const same = effects.length - gains.length - losses.length - failures.length - rescaled;
-  /** @param {(typeof effects)[0]} effect */
-  const drawRow = ({ student, after, isOpen, change }) => {
-    const identity = [student.id, withCourses && student.course_name, after?.unmarked && "unmarked"]
-      .filter(Boolean)
-      .join(", ");
-    const points = formatPoints(Math.abs(change));
+  const listed = [...failures, ...losses.sort((one, other) => one.change - other.change), ...gains];
+  const rows = listed.map(({ student, after, isOpen, change }) => {
+    const facts = [student.id, withCourses && student.course_name, after?.unmarked && "unmarked"];
+    const [sign, kind] = change > 0 ? ["+", "good"] : ["\u2212", "bad"];
     const problem = student.failure ? `Stays. ${capitalize(student.failure)}` : "In doubt until you decide";
-    const outcome = isOpen
+    const cells = isOpen
       ? [el("td", { colspan: 2, class: "warn" }, problem)]
-      : [
-          el("td", { class: "number" }, formatShare(after)),
-          el(
-            "td",
-            { class: `number ${change > 0 ? "good" : "bad"}` },
-            `${change > 0 ? "+" : "\u2212"}${points}`,
-          ),
-        ];
-    return el(
-      "tr",
-      {},
-      el("th", { scope: "row" }, student.name, " ", el("span", { class: "muted" }, identity)),
-      el("td", { class: "number" }, formatShare(student.before)),
-      ...outcome,
-    );
-  };
-  const rows = [...failures, ...losses.sort((one, other) => one.change - other.change), ...gains].map(
-    drawRow,
-  );
-  const headings = ["Student", "Now", "After", "Change"].map((name, index) =>
-    el("th", { scope: "col", class: index > 0 && "number" }, name),
-  );
-  const table = el("table", {}, el("thead", {}, el("tr", {}, ...headings)), el("tbody", {}, ...rows));
+      : [drawShare(after), el("td", { class: `number ${kind}` }, sign + formatPoints(Math.abs(change)))];
+    return { ...student, facts, cells };
+  });
   const summary = [
     `Higher: ${count(gains.length, "student")}.`,
     `Lower: ${losses.length}.`,
@@ -63,9 +42,7 @@ function drawPreview(students, keepHigher, withCourses) {
   ];
   return [
     el("p", { id: "effects", role: "status" }, summary.filter(Boolean).join(" ")),
-    rows.length
-      ? el("div", { class: "scroll", role: "group", "aria-label": "Changes", tabindex: 0 }, table)
-      : "",
+    rows.length ? drawGradeTable(rows, "Change") : "",
   ];
 }
 
@@ -126,21 +103,10 @@ export async function reviewRegrade(parent, call, withCourses) {
     "Restore the higher points",
   );
   const apply = button({ class: "primary", hidden: true }, confirm, "Apply");
-  /** @type {HTMLDialogElement} */
-  const dialog = el(
-    "dialog",
-    { id: "regrade", "aria-label": "Regrade" },
-    ...[el("h2", {}, "Regrade"), status, progress, preview, options, error],
-    el(
-      "div",
-      { class: "actions" },
-      button({}, () => dialog.close(), "Close"),
-      again,
-      restore,
-      discard,
-      apply,
-    ),
-  );
+  const { dialog, closed } = openDialog(parent, {
+    ...{ id: "regrade", title: "Regrade", content: [status, progress, preview, options, error] },
+    ...{ leave: "Close", actions: [again, restore, discard, apply] },
+  });
   const draw = () => {
     if (!regrade) return;
     const { state, attempts, pending } = regrade;
@@ -178,7 +144,6 @@ export async function reviewRegrade(parent, call, withCourses) {
     again.disabled = false;
   };
   keepHigher.addEventListener("change", draw);
-  const closed = showDialog(parent, dialog);
   follow(false);
   await closed;
   return (await decision) ?? false;

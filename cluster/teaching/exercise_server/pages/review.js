@@ -21,9 +21,10 @@
 import { CodeViewer } from "./code-viewer.js";
 import { editExtension, editPoints } from "./corrections.js";
 import { Notice } from "./dialogs.js";
-import { button, el, icon, keepFocus, REPEATS } from "./dom.js";
+import { button, el, icon, REPEATS, redraw } from "./dom.js";
 import { decideDoubts } from "./doubts.js";
 import { DRAFT, drawDraft, drawDraftRow } from "./draft-review.js";
+import { finishChange } from "./forms.js";
 import {
   describeGrade,
   drawComment,
@@ -38,8 +39,8 @@ import { ALL_MARKED } from "./gradebook.js";
 import { drawDelivery } from "./gradebook-columns.js";
 import { drawAttempts, drawResult, drawState } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
-import { exercisePath } from "./link-gateway.js";
 import { MarkSheet } from "./mark-sheet.js";
+import { exercisePath } from "./requests.js";
 import { splitter } from "./splitter.js";
 
 const VIEWS = { results: "Attempts", code: "Code", history: "History" };
@@ -313,9 +314,7 @@ export class ReviewScreen {
       const identity = [student.name && student.id, student.course_name].filter(Boolean).join(" · ");
       this.#name.replaceChildren(student.name || student.id, " ", el("span", { class: "muted" }, identity));
       this.#facts.replaceChildren(...drawStudent(details));
-      keepFocus(this.#corrections, () =>
-        this.#corrections.replaceChildren(...this.#drawCorrections(student)),
-      );
+      redraw(this.#corrections, ...this.#drawCorrections(student));
       const { doubts = [] } = student;
       const decide = () => decideDoubts(this.#page, this.#place.exercise ?? "", doubts);
       this.#warnings.replaceChildren(
@@ -374,7 +373,7 @@ export class ReviewScreen {
     }
     if (student.unsubmitted)
       list.prepend(drawDraftRow(student.unsubmitted, number === DRAFT, () => this.#open(DRAFT)));
-    keepFocus(this.#attempts, () => this.#attempts.replaceChildren(list));
+    redraw(this.#attempts, list);
     const draftRoute = DRAFT_ROUTES.get(number ?? 0);
     // A draft's warnings depend on the rules and the attempts.
     const summary = draftRoute ? this.#details : attempts.find((one) => one.number === number);
@@ -456,14 +455,12 @@ export class ReviewScreen {
     if (!details) return;
     /** @type {import("./corrections.js").CallStudent} */
     const call = (method, body) => this.#call(method, "", body);
-    this.#notice.clear();
-    try {
-      const saved = await (kind === "extension" ? editExtension : editPoints)(this.#page, details, call);
-      if (!saved) return;
-      await this.#page.refresh();
-      this.#notice.show(`Saved for ${saved.student.name || saved.student.id}.`);
-    } catch (error) {
-      this.#notice.show(formatError(error), { error: true });
-    }
+    const dialog = (kind === "extension" ? editExtension : editPoints)(this.#page, details, call);
+    await finishChange(
+      this.#page,
+      this.#notice,
+      dialog,
+      `Saved for ${details.student.name || details.student.id}.`,
+    );
   }
 }

@@ -1,7 +1,7 @@
 // The rules that are in force for the students of a gradebook, who may be in several courses.
 
 import { drawFacts, findLateEnd, formatDate, listDeadlines } from "./grade-notes.js";
-import { exercisePath } from "./link-gateway.js";
+import { exercisePath } from "./requests.js";
 
 /** Students who share their rules, which `path` changes. Without `course`, these are the exercise's own.
  * @typedef {{name: string, audience: string, path: string, rules: Rules, needsRelease?: boolean, course?: ExerciseCourse}} RuleGroup */

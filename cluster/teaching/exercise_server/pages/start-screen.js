@@ -1,7 +1,7 @@
 // The start page of a teacher with a token: all exercises and courses.
 
 import { Notice } from "./dialogs.js";
-import { button, el, icon, keepFocus } from "./dom.js";
+import { button, el, icon, redraw } from "./dom.js";
 import { NEW } from "./folder-draft.js";
 import { drawTag, formatDate, formatError, formatPoints } from "./grade-notes.js";
 import { drawText } from "./hints.js";
@@ -109,9 +109,7 @@ export class StartScreen {
     const sorted = courses.toSorted((one, other) => Number(one.archived) - Number(other.archived));
     /** @type {(list: HTMLElement, rows: HTMLElement[], text: string) => void} */
     const fill = (list, rows, text) =>
-      keepFocus(list, () =>
-        list.replaceChildren(...(rows.length ? rows : [el("li", { class: "nothing" }, text)])),
-      );
+      redraw(list, ...(rows.length ? rows : [el("li", { class: "nothing" }, text)]));
     fill(
       this.#exercises,
       items,

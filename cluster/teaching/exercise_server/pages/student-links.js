@@ -2,7 +2,7 @@
 
 import { formatCsv } from "./csv.js";
 import { button, download, el } from "./dom.js";
-import { labelField, showMessage } from "./form-dialog.js";
+import { labelField, showMessage } from "./forms.js";
 import { OWN_URL } from "./gateway.js";
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;

@@ -1,10 +1,9 @@
 // A student's requests. The credential comes from the link's fragment, and is sent only as a token.
 
-import { Gateway, problemOf } from "./gateway.js";
 import { fileNameFor } from "./java-text.js";
-import { readResponse, reword } from "./wording.js";
+import { ExerciseGateway, GatewayError, UNREACHABLE } from "./requests.js";
+import { readResponse } from "./wording.js";
 
-const TRANSIENT = [0, 429, 502, 503, 504];
 /** After this time without a response, the student decides whether to go on. */
 const PATIENCE_MS = 120_000;
 const BACKOFF_MAX_S = 8;
@@ -18,25 +17,10 @@ const KEEPALIVE_BYTES_MAX = 30_000;
 const RECEIPT = "Arrival-Receipt";
 const BYTES = "application/octet-stream";
 
-/** A refusal by the gateway; the status is 0 if there was no response. */
-export class GatewayError extends Error {
-  /**
-   * @param {Pick<Problem, "status" | "detail" | "unconfirmed">} problem
-   * @param {number} retryAfter in seconds
-   */
-  constructor({ status, detail, unconfirmed }, retryAfter = 0) {
-    super(reword(detail));
-    this.retryAfter = retryAfter;
-    this.status = status;
-    this.transient = TRANSIENT.includes(status);
-    this.unconfirmed = unconfirmed;
-  }
-}
-
 /** `randomUUID` is missing on plain HTTP. */
 const createKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
 
-export class StudentGateway extends Gateway {
+export class StudentGateway extends ExerciseGateway {
   api = "v1/student/";
   restricted = true;
   runsTests = false;
@@ -54,17 +38,10 @@ export class StudentGateway extends Gateway {
    * @type {Map<string, Promise<Attempt>>} */
   #readings = new Map();
 
-  /**
-   * @param {URL} url
-   * @param {{credential: string, practice: boolean}} link
-   */
-  constructor(url, link) {
-    super(url);
+  /** @param {{credential: string, practice: boolean}} link */
+  constructor(link) {
+    super(link.credential);
     this.#link = link;
-  }
-
-  get token() {
-    return this.#link.credential;
   }
 
   /** A student's credential can't read the runtimes. If no worker has a display, the run does without. */
@@ -142,7 +119,7 @@ export class StudentGateway extends Gateway {
         return await this.#callOnce(path, options, timeout);
       } catch (error) {
         if (!(error instanceof GatewayError && error.transient)) throw error;
-        delay = Math.max(delay, error.retryAfter);
+        delay = Math.max(delay, Number(error.headers.get("Retry-After")) || 0);
         if (performance.now() + 1000 * delay > end) throw error;
       }
       retrying?.();
@@ -154,25 +131,19 @@ export class StudentGateway extends Gateway {
   /** Throws `GatewayError`.
    * @type {(path: string, options: {headers?: object, [name: string]: unknown}, timeout?: number) => Promise<any>} */
   async #callOnce(path, options, timeout = TIMEOUT_S) {
-    let refusal = new GatewayError({ status: 0, detail: "the server can't be reached" });
+    const receipt = this.#receipts.get(path);
+    const headers = { ...options.headers, ...(receipt && { [RECEIPT]: receipt }) };
     try {
-      const receipt = this.#receipts.get(path);
-      const headers = { ...options.headers, ...(receipt && { [RECEIPT]: receipt }) };
-      const response = await this.fetch(path, {
-        ...options,
-        headers,
-        signal: AbortSignal.timeout(1000 * timeout),
-      });
-      if (response.ok && options.body) this.#receipts.delete(path);
-      else if (response.headers.has(RECEIPT)) this.#receipts.set(path, response.headers.get(RECEIPT) ?? "");
-      if (response.ok)
-        return await (response.headers.get("Content-Type") === BYTES
-          ? response.blob()
-          : readResponse(response));
-      refusal = new GatewayError(await problemOf(response), Number(response.headers.get("Retry-After")) || 0);
-    } catch {
-      // The connection was lost, perhaps after the gateway had done the work.
+      const response = await this.send(path, { ...options, headers }, timeout);
+      if (options.body) this.#receipts.delete(path);
+      return await (response.headers.get("Content-Type") === BYTES
+        ? response.blob()
+        : readResponse(response));
+    } catch (error) {
+      // Otherwise the connection was lost, perhaps after the gateway had done the work.
+      const refusal = error instanceof GatewayError ? error : new GatewayError(UNREACHABLE);
+      if (refusal.headers.has(RECEIPT)) this.#receipts.set(path, refusal.headers.get(RECEIPT) ?? "");
+      throw refusal;
     }
-    throw refusal;
   }
 }

@@ -2,23 +2,19 @@
 // The place is kept in the history's state, because the fragment is the credential and a frame may have no storage.
 
 import { addAnnouncer } from "./announcer.js";
-import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
 import { $, button, el } from "./dom.js";
-import { OWN_URL } from "./gateway.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { GradebookScreen } from "./gradebook.js";
 import { drawState } from "./grades.js";
-import { setUpTheme } from "./header.js";
+import { setUpLinkPage } from "./header.js";
 import { drawText } from "./hints.js";
-import { LinkGateway } from "./link-gateway.js";
 import { mount } from "./mount.js";
-import { offerOwnTab } from "./own-tab.js";
 import { Owner } from "./owner.js";
+import { ExerciseGateway, GatewayError, hasStatus } from "./requests.js";
 import { hasUnsavedMarks, ReviewScreen } from "./review.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { drawTokenForm } from "./start-screen.js";
-import { GatewayError } from "./student.js";
 import {
   assignUnowned,
   forgetTeacher,
@@ -28,7 +24,6 @@ import {
   uploadUnpublished,
 } from "./teacher-storage.js";
 import { TermScreen } from "./term.js";
-import { TokenGateway } from "./token-gateway.js";
 
 const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
@@ -37,10 +32,7 @@ const UNPUBLISHED =
 
 const warnOfMarks = () => (hasUnsavedMarks() ? "You have marks that are not saved." : "");
 
-requireBrowser();
-setUpTheme();
-offerOwnTab();
-window.addEventListener("hashchange", () => location.reload());
+setUpLinkPage();
 const { parent: root, createEditor } = await mount($("host"), "page", [
   "exercise.css",
   "statement.css",
@@ -63,7 +55,7 @@ function showState(title, text, kind, ...more) {
 /** @type {(error: unknown, retry: () => unknown) => void} */
 function showFailure(error, retry) {
   const text = el("p", {}, ...drawText(formatError(error)));
-  if (error instanceof GatewayError && error.status === 401) showState("No access", "", "caution", text);
+  if (hasStatus(error, 401)) showState("No access", "", "caution", text);
   else showState("This page can't be loaded", "", "caution", text, button({}, retry, "Try again"));
 }
 
@@ -203,7 +195,7 @@ async function openLink(credential) {
   selectTeacher(credential);
   if (!beginSession({ name: credential, save: async () => warnOfMarks(), forget: forgetTeacher })) return;
   showState("Loading the grades", "", "busy");
-  const gateway = new LinkGateway(OWN_URL, credential);
+  const gateway = new ExerciseGateway(credential);
   /** @type {TeacherView} */
   const view = await gateway.call("GET", "v1/teacher");
   $("expiry").textContent =
@@ -213,7 +205,7 @@ async function openLink(credential) {
 }
 
 /** Show the start page, after asking for the token if it is missing or refused.
- * @param {TokenGateway} gateway */
+ * @param {ExerciseGateway} gateway */
 async function openStartPage(gateway) {
   $("title").textContent = "For teachers";
   if (!gateway.token) return askForToken(gateway);
@@ -240,7 +232,7 @@ async function openStartPage(gateway) {
   new Router(gateway, { course: null, exercise: "", exercises: [], expires: "", now: "" }, owner);
 }
 
-/** @param {TokenGateway} gateway */
+/** @param {ExerciseGateway} gateway */
 function askForToken(gateway) {
   const form = drawTokenForm(Boolean(gateway.token), (token) => {
     form.inert = true; // until the gateway has responded
@@ -260,7 +252,7 @@ const offerReload = (error) => showFailure(error, () => location.reload());
 
 /** @param {string} token from the link that `up` prints, or empty */
 function openWithToken(token) {
-  const gateway = new TokenGateway();
+  const gateway = new ExerciseGateway();
   assignUnowned(gateway.token);
   if (token) gateway.useToken(token);
   return openStartPage(gateway);

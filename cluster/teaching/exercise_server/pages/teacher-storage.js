@@ -44,7 +44,7 @@ export async function offerUnowned() {
 }
 
 /** Move the unpublished exercises of this tab to the gateway. One that it does not take stays here.
- * @param {import("./token-gateway.js").TokenGateway} gateway */
+ * @param {TeacherGateway} gateway */
 export async function uploadUnpublished(gateway) {
   for (const item of findKeys("sessionStorage", nameItem("folder:"))) {
     const draft = new FolderDraft(gateway, JSON.parse(read("sessionStorage", item) ?? ""));

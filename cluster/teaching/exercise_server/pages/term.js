@@ -1,11 +1,11 @@
 // A course on the teacher's page: its exercises, and the grades of the term.
 
-import { ClassMenu, drawPreview } from "./class-menu.js";
+import { ClassMenu } from "./class-menu.js";
 import { exportMenu } from "./csv.js";
 import { Notice } from "./dialogs.js";
-import { button, el, keepFocus } from "./dom.js";
-import { showForm } from "./form-dialog.js";
-import { drawTag, formatDate, formatError, formatPoints, formatShare } from "./grade-notes.js";
+import { button, el, redraw } from "./dom.js";
+import { confirmChange, finishChange } from "./forms.js";
+import { drawTag, formatDate, formatPoints, formatShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
 import { invite } from "./invitation.js";
 import { nameColumn, StudentTable } from "./student-table.js";
@@ -78,7 +78,7 @@ export class TermScreen {
     this.#rows = term.students;
     this.#showArchiving(term.course);
     this.#class.show(term);
-    keepFocus(this.#actions, () => this.#actions.replaceChildren(...this.#drawActions(term)));
+    redraw(this.#actions, ...this.#drawActions(term));
     if (this.#page.view.assistant) {
       for (const control of [this.#archive, this.#class.element, this.#class.banner]) control.remove();
     }
@@ -87,12 +87,11 @@ export class TermScreen {
       accepts: (/** @type {Row} */ { scores }) => !scores[index],
     }));
     this.#table.show(this.#rows, this.#listColumns(), [UNSUBMITTED, ...filters]);
-    keepFocus(this.#summary, () =>
-      this.#summary.replaceChildren(
-        el("h2", {}, "Exercises, with mean points"),
-        el("ul", { id: "rates" }, ...exercises.map((exercise, index) => this.#drawExercise(exercise, index))),
-        exercises.length ? "" : el("p", { class: "nothing" }, "There are no exercises yet."),
-      ),
+    redraw(
+      this.#summary,
+      el("h2", {}, "Exercises, with mean points"),
+      el("ul", { id: "rates" }, ...exercises.map((exercise, index) => this.#drawExercise(exercise, index))),
+      exercises.length ? "" : el("p", { class: "nothing" }, "There are no exercises yet."),
     );
   }
 
@@ -197,17 +196,10 @@ export class TermScreen {
     const text = archived
       ? "Its exercises close, and nothing changes its grades until you unarchive it. Students still read their attempts."
       : "Its exercises follow their times again, and its grades can change.";
-    this.#notice.clear();
-    try {
-      /** @type {Course} */
-      const { warnings = [] } = await this.#call("PATCH", "", { archived, dry_run: true });
-      const content = drawPreview({ description: text, warnings, changed_grades: [] });
-      const send = () => this.#call("PATCH", "", { archived });
-      const title = `${action} ${this.title}?`;
-      if (await showForm(this.#page.root, { title, content, action: `${action} the course`, send }))
-        await this.#page.refresh();
-    } catch (error) {
-      this.#notice.show(formatError(error), { error: true });
-    }
+    const form = { title: `${action} ${this.title}?`, text, action: `${action} the course` };
+    const dialog = confirmChange(this.#page.root, form, (more) =>
+      this.#call("PATCH", "", { archived, ...more }),
+    );
+    await finishChange(this.#page, this.#notice, dialog, "");
   }
 }
