@@ -163,6 +163,25 @@ def test_a_teacher_revokes_a_link_archives_a_course_and_deletes_an_exercise(brow
     assert group.exercise not in {each.id for each in group.client.exercises.list()}
 
 
+def test_a_comment_in_a_dialog_outlasts_back_and_is_guarded_against_a_reload(browser, url):
+    is_guarded = "return !dispatchEvent(new Event('beforeunload', {cancelable: true}))"
+    page = Class.create(url).open(browser)
+
+    def edit(student):
+        page.click(student)
+        page.click("Points and comment")
+        return page.get("[name=comment]").get_property("value")
+
+    assert (edit("Ann Lee"), page.script(is_guarded)) == ("", False)
+    page.press(Keys.TAB, "Well done")
+    assert page.script(is_guarded)
+    browser.back()
+    assert edit("Ann Lee") == "Well done"
+    page.click("Cancel")
+    page.click("All students")
+    assert (edit("Ann Lee"), page.script(is_guarded)) == ("", False)
+
+
 def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, url):
     group = Class.create(url, deadline=in_year(2098))
     links = [group.client.courses.open(group.course, name=name) for name in ("Eva", "Ivo")]

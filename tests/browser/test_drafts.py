@@ -153,7 +153,7 @@ def test_a_corrected_starter_file_replaces_an_unedited_one_and_is_offered_for_an
     page.reload()
     page.click("Use the new starter code")
     wait_for_code(page, "third")
-    page.click("Restore it")
+    page.click("Undo")
     wait_for_code(page, "work")
     assert page.text("#draft-bar") == ""
 

@@ -61,7 +61,7 @@ def test_reset_brings_its_undo_onto_the_screen(browser, sites, url):
     page.paste("class Mine { }")
     page.click("Reset")
     assert page.script("return root.querySelector('#notice button').getBoundingClientRect().bottom") <= 408
-    page.click("Restore it")
+    page.click("Undo")
     assert page.code() == "class Mine { }"
 
 

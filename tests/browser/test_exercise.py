@@ -90,7 +90,7 @@ def test_a_student_runs_submits_twice_and_restores_an_attempt(browser, url):
     page.click("Restore this code")
     page.until(lambda: ".missing" in page.code(), "the editor has the first attempt")
     assert page.get("#run").is_displayed()
-    page.click("Restore it")
+    page.click("Undo")
     page.until(lambda: "balance -= amount;" in page.code(), "the editor has the draft again")
     requested = page.script("return performance.getEntriesByType('resource').map(one => one.name)")
     stored = page.script("return JSON.stringify([localStorage, sessionStorage])")

@@ -144,7 +144,7 @@ export class Playground {
     if (!message.length) return;
     this.announce(message.join(" "), {
       error: !isKept,
-      action: keep ? ["Restore it", () => this.restore()] : undefined,
+      action: keep ? ["Undo", () => this.restore()] : undefined,
     });
     if (!isKept) this.#announced?.classList.add("lasting");
   }

@@ -147,6 +147,34 @@ export function labelField(name, label, control, hint = "") {
 export const drawField = ({ name, label, hint, control, element }) =>
   element ?? labelField(name, label, control, hint);
 
+/** The router closes a dialog with this value when the browser goes to another screen. */
+export const INTERRUPTED = "interrupted";
+
+/** The long texts of interrupted forms, by their screens and titles.
+ * @type {Map<string, string[]>} */
+const interrupted = new Map();
+
+/** Warn before a reload loses a long text of a form, and bring it back after the browser's Back button.
+ * @type {(dialog: HTMLDialogElement, title: string) => void} */
+function keepTexts(dialog, title) {
+  const key = JSON.stringify([history.state, title]);
+  const areas = [...dialog.querySelectorAll("textarea")];
+  for (const [at, value] of interrupted.get(key)?.entries() ?? []) areas[at].value = value;
+  interrupted.delete(key);
+  const isEdited = () => areas.some(({ value, defaultValue }) => value !== defaultValue);
+  /** @param {Event} event */
+  const warn = (event) => isEdited() && event.preventDefault();
+  window.addEventListener("beforeunload", warn);
+  dialog.addEventListener("close", () => {
+    window.removeEventListener("beforeunload", warn);
+    if (dialog.returnValue === INTERRUPTED && isEdited())
+      interrupted.set(
+        key,
+        areas.map(({ value }) => value),
+      );
+  });
+}
+
 /** Show a form, and return the result of `send`; null if it was cancelled.
  * The form stays open during the request, after a refusal, and if `send` returns null.
  * @template T
@@ -166,6 +194,7 @@ export async function showForm(parent, { title, text, content, action, send }) {
     actions,
   });
   exit.before(progress);
+  keepTexts(dialog, title);
   /** @type {Promise<T | null>} */
   let sending = Promise.resolve(null);
   const submit = async () => {

@@ -4,6 +4,7 @@
 import { addAnnouncer } from "./announcer.js";
 import { drawSizeMenu } from "./code-size.js";
 import { $, button, el } from "./dom.js";
+import { INTERRUPTED } from "./forms.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { GradebookScreen } from "./gradebook.js";
 import { drawState } from "./grades.js";
@@ -157,7 +158,7 @@ class Router {
     this.#screen = undefined;
     root.setAttribute("aria-busy", "true");
     // The browser's Back button works during a dialog, which would then edit another student.
-    root.querySelector("dialog")?.close();
+    root.querySelector("dialog")?.close(INTERRUPTED);
     try {
       const screen = await this.#prepare(place);
       if (visit === this.#visits) await screen.load();
