@@ -522,6 +522,30 @@ def test_a_data_file_of_the_folder_is_given_to_students_and_taken_back(browser, 
     assert page.violations() == []
 
 
+def test_a_deleted_file_outlasts_a_reload_and_a_new_title_outlasts_broken_yaml(browser, url, tmp_path):
+    files = read_template("output") | {"notes.txt": b"mine"}
+    page = open_zip(browser, url, tmp_path, files)
+    page.select("Other files")
+    page.click("notes.txt")
+    page.click("Delete file")
+    page.wait_until_saved()
+    browser.refresh()
+    page.select("Other files")
+    page.click("Deleted")
+    page.click("notes.txt")
+    assert page.code() == "mine"
+
+    page.click("assignment.yml")
+    page.type("#exercise-title", "Grades")
+    page.paste("a: 1\nx,1\n")
+    page.select("Other files")
+    page.wait_for("#notice.error", "YAML")
+    assert page.value("#exercise-title") == "Grades"
+    page.paste(files["assignment.yml"].decode())
+    assert "Ready to publish" in page.check()
+    assert "title: Grades" in page.code()
+
+
 @pytest.mark.lengthy
 def test_tables_in_windows_1252_are_read_and_rows_show_the_outputs_in_force(browser, url, tmp_path):
     files = read_template("output") | {"solution/Sum.java": READER, "a.csv": "Jörg".encode("cp1252")}

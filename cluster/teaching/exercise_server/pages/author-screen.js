@@ -346,7 +346,7 @@ export class AuthorScreen {
       } catch (error) {
         this.#showError(error);
         if (tab !== "other" || !(error instanceof GatewayError) || error.status !== 422) return;
-        this.#draft.dropChanges(); // the teacher has to repair the text first
+        this.#draft.dropRefusedChanges(); // the teacher has to edit the text
       }
     }
     if (this.#view.tab === "other" && tab !== "other") await this.#draft.findRoles();

@@ -85,12 +85,12 @@ export class FolderCode {
       this.#empty.replaceChildren(el("p", {}, "There is no file here yet."), copy, " ", add);
       return;
     }
-    this.#folder = part === "other" ? "" : findFolder(own);
-    const files = own.map(({ part: _part, ...file }) => ({
-      ...file,
-      name: file.name.slice(this.#folder.length),
-    }));
-    const project = { files: [...files, ...this.#listHidden(own)], active, args: "", stdin: "", java: "" };
+    const deleted = this.#draft.state.deleted?.filter((file) => file.part === part) ?? [];
+    this.#folder = part === "other" ? "" : findFolder([...own, ...deleted]);
+    /** @param {import("./folder-draft.js").FolderFile} file */
+    const copy = ({ part: _part, ...file }) => ({ ...file, name: file.name.slice(this.#folder.length) });
+    const files = [...own.map(copy), ...this.#listHidden(own)];
+    const project = { files, deleted: deleted.map(copy), active, args: "", stdin: "", java: "" };
     this.#isLoading = true;
     this.#workspace ??= this.#createWorkspace(project);
     this.#workspace.load(project);
@@ -146,7 +146,10 @@ export class FolderCode {
     const store = () => {
       if (!this.#isEdited) return;
       const files = workspace.project.files.filter(isVisible);
-      this.#replace(files.map((file) => ({ ...file, name: this.#folder + file.name })));
+      /** @param {ProjectFile} file */
+      const locate = (file) => ({ ...file, name: this.#folder + file.name });
+      this.#draft.setDeleted(this.#part, workspace.project.deleted?.map(locate) ?? []);
+      this.#replace(files.map(locate));
       // Inside another folder, `solution` would mean nothing.
       const renamed = this.#part === "starter" && files.find(({ name }) => name.startsWith("solution/"));
       if (!renamed) return;

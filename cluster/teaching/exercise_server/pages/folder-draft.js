@@ -13,6 +13,7 @@ import { formatSize, keepBytes } from "./text.js";
  * @property {Origin | null} origin
  * @property {string} folderName
  * @property {FolderFile[]} files
+ * @property {FolderFile[]} [deleted] those that the teacher can restore
  * @property {string} settingsFile
  * @property {Record<string, any>} values the keys of assignment.yml
  * @property {Record<string, unknown>} changes those that are not in the file's text yet
@@ -37,6 +38,11 @@ const PARTS = {
 
 /** A statement's first line, if it is the heading of the whole text. */
 const HEADING = /^(\s*)(?:#[ \t].*|.+\r?\n=+[ \t]*$)/m;
+
+/** Characters of a deleted file that a draft keeps. A larger or binary one has come from the teacher's disk. */
+const DELETED_MAX = 100_000;
+
+const resetSettings = () => ({ values: {}, changes: {}, parsed: null });
 
 /** Return a file of the disk with its exact bytes.
  * @type {(name: string, content?: Blob) => Promise<ProjectFile>} */
@@ -97,13 +103,7 @@ export class FolderDraft extends EventTarget {
     }));
     const settingsFile = settings_file || "assignment.yml";
     const state = { origin, folderName: folder.name, files, settingsFile };
-    const draft = new FolderDraft(gateway, {
-      ...state,
-      values: {},
-      changes: {},
-      parsed: null,
-      heading: null,
-    });
+    const draft = new FolderDraft(gateway, { ...state, ...resetSettings(), heading: null });
     draft.assignRoles(roles);
     return draft;
   }
@@ -201,6 +201,13 @@ export class FolderDraft extends EventTarget {
     this.changed();
   }
 
+  /** @type {(part: Part, files: ProjectFile[]) => void} */
+  setDeleted(part, files) {
+    const kept = files.filter(({ text, base64 }) => !base64 && text.length <= DELETED_MAX);
+    const others = this.state.deleted?.filter((file) => file.part !== part) ?? [];
+    this.state.deleted = [...others, ...kept.map((file) => ({ ...file, part }))];
+  }
+
   /** Add files of the disk to the top folder.
    * @type {(files: File[], bytesMax: number) => Promise<void>} */
   async add(files, bytesMax) {
@@ -273,18 +280,22 @@ export class FolderDraft extends EventTarget {
     this.write(settingsFile, text, "other");
   }
 
-  dropChanges() {
-    Object.assign(this.state, { values: {}, changes: {}, parsed: null });
+  /** Drop the changes that a valid text has refused. Otherwise they wait until the text is repaired. */
+  dropRefusedChanges() {
+    const { settingsFile, parsed } = this.state;
+    if ((this.find(settingsFile)?.text ?? "") === parsed) Object.assign(this.state, resetSettings());
   }
 
   async #exchangeSettings() {
     const { state } = this;
     const readText = () => this.find(state.settingsFile)?.text ?? "";
     while (readText() !== state.parsed || Object.keys(state.changes).length) {
-      const [text, changes] = [readText(), { ...state.changes }];
+      const text = readText();
+      // An edited text is read by itself first, so that `parsed` tells whether a refusal is the text's fault.
+      const changes = text === state.parsed ? { ...state.changes } : {};
       if (this.find(state.settingsFile)?.base64 !== undefined) {
-        if (!Object.keys(changes).length) return;
-        this.dropChanges();
+        if (!Object.keys(state.changes).length) return;
+        Object.assign(state, resetSettings());
         throw new Error(`${state.settingsFile} is not UTF-8, so the page can't change it. Save it as UTF-8`);
       }
       /** @type {SettingsText} */
