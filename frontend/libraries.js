@@ -18,6 +18,7 @@ export {
   bracketMatching,
   HighlightStyle,
   indentOnInput,
+  indentService,
   indentUnit,
   syntaxHighlighting,
   syntaxTree,

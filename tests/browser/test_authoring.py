@@ -532,7 +532,7 @@ def test_a_deleted_file_outlasts_a_reload_and_a_new_title_outlasts_broken_yaml(b
     browser.refresh()
     page.select("Other files")
     page.click("Deleted")
-    page.click("notes.txt")
+    page.click("Restore notes.txt")
     assert page.code() == "mine"
 
     page.click("assignment.yml")

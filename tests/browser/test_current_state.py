@@ -195,10 +195,11 @@ def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, u
     page.wait_for("#invitations", "Eva: revoked")
     assert page.violations() == []
     page.click("Cancel")
-    for link, selector, text in zip(links, (".state", "#expiry"), ("No access", "Link of Ivo"), strict=True):
-        with page.follow():
-            browser.get(f"{url}teach#{link.credential}")
-            View(browser).wait_for(selector, text)
+    with page.follow() as tab:
+        browser.get(f"{url}teach#{links[0].credential}")
+        tab.wait_for(".state", "No access")
+        browser.get(f"{url}teach#{links[1].credential}")
+        View(browser).wait_for("#expiry", "Link of Ivo")
 
     page.click("Copy…")
     page.fill(name=f"After {group.name}", days="365")
@@ -208,6 +209,13 @@ def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, u
     page.wait_for("#rates", "0 of 0 graded")
     (copy,) = (each for each in group.client.courses.list() if each.name == f"After {group.name}")
     assert [each.rules.deadline for each in group.client.courses.table(copy.id).exercises] == [in_year(2099)]
+
+
+def test_the_marks_of_late_work_are_shown_after_the_penalty(page):
+    script = """return import('/pages/marks.js').then(({drawMarks}) => [false, true].map(late => drawMarks(
+        {late, marks: {points: {Design: 3}, comments: []}}, {manual: {Design: 4}, rules: {late_penalty: 20}}
+    )[0].textContent))"""
+    assert page.script(script) == ["Design3 / 4", "Design2.4 / 4 (3 before the penalty)"]
 
 
 def test_the_gateways_messages_name_a_button_for_each_command_that_has_one(page):

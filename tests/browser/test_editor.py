@@ -137,6 +137,32 @@ def test_a_program_that_is_typed_key_by_key_equals_the_books(page: Playground, s
     assert open_lists > 0
 
 
+def test_comments_braces_on_their_own_lines_and_the_end_of_a_do_are_indented_as_in_books(page: Playground):
+    program = """/**
+* A dog.
+*/
+class Dog
+{
+    void bark(int n)
+    {
+        try
+        {
+            do
+                n--;
+            while (n > 3);
+        }
+        finally
+        {
+            n++;
+        }
+    }
+}"""
+    page.focus_editor()
+    page.chord(Keys.CONTROL, "a")
+    page.press(Keys.ENTER.join(line.strip() for line in program.splitlines()))
+    assert page.code() == program
+
+
 def test_the_books_programs_compile(page: Playground):
     for programs in (textbook_programs.SAME_LINE, textbook_programs.NEXT_LINE):
         page.load({re.search(r"public \w+ (\w+)", one)[1] + ".java": one for one in programs})

@@ -7,7 +7,7 @@ import { addImport } from "./java-text.js";
 import * as cm from "./libraries.js";
 import { isSource } from "./project.js";
 import { offsetOf } from "./text.js";
-import { CLOSE_BRACKETS, REPLACE_SELECTION } from "./typing.js";
+import { CLOSE_BRACKETS, INDENTATION, REPLACE_SELECTION } from "./typing.js";
 
 const PHONE_COLUMNS = 38;
 /** Pixels that stay visible below the line of a trace's step. */
@@ -151,7 +151,7 @@ const EXTENSIONS = [
 const JAVA_EXTENSIONS = [
   cm.java(),
   cm.syntaxHighlighting(HIGHLIGHTING),
-  cm.indentOnInput(),
+  INDENTATION,
   cm.bracketMatching(),
   CLOSE_BRACKETS,
   cm.lintGutter(),

@@ -31,6 +31,23 @@ const TYPE_OVER = cm.EditorView.inputHandler.of((view, from, to, typed) => {
 
 export const CLOSE_BRACKETS = [TYPE_OVER, cm.closeBrackets()];
 
+/** The grammar indents these lines as if they continued a statement: a line of a comment that has no end yet,
+ * a body's brace on a line of its own, and the `while` of a `do`. */
+export const INDENTATION = [
+  cm.indentOnInput(),
+  cm.EditorState.languageData.of(() => [{ indentOnInput: /^\s*while$/ }]),
+  cm.indentService.of((context, pos) => {
+    const { state } = context;
+    if (!endsInCode(`${state.sliceDoc(0, pos)}\n`)) return context.lineIndent(pos, -1);
+    const gap = context.textAfterPos(pos).match(/^\s*(?=\{|while\b)/)?.[0];
+    if (gap === undefined) return undefined;
+    const { name, parent } = cm.syntaxTree(state).resolveInner(pos + gap.length, 1);
+    const owner = name === "{" ? parent?.parent : parent;
+    const isHeader = owner && owner.from < pos && !/Block$|Body$|Array|Program/.test(owner.name);
+    return isHeader ? context.lineIndent(owner.from) : undefined;
+  }),
+];
+
 /** If Chrome replaces a selection itself, it adds inline styles, which the page's policy reports as errors. */
 export const REPLACE_SELECTION = cm.EditorView.domEventHandlers({
   beforeinput({ inputType, data }, view) {

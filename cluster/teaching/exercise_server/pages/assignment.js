@@ -318,7 +318,6 @@ export class Assignment {
   /** @param {Attempt} attempt */
   #showAttempt(attempt) {
     const { number, created, submission } = attempt;
-    const { rules, manual } = this.#view;
     if (submission) this.#reminder.noteSubmission(number, this.#drafts.fromAttempt(attempt));
     const restore = () => {
       const skipped = Object.keys(submission?.files_base64 ?? {});
@@ -341,8 +340,8 @@ export class Assignment {
     );
     const { workspace } = this.#playground;
     const [score, ...details] = drawResult(attempt, workspace, this.#view);
-    this.#result.replaceChildren(head, score, ...drawMarks(attempt, manual, workspace), ...details);
-    this.#announce(describeAttempt(attempt, rules));
+    this.#result.replaceChildren(head, score, ...drawMarks(attempt, this.#view, workspace), ...details);
+    this.#announce(describeAttempt(attempt, this.#view.rules));
     if (attempt.status === "pending") this.#explainWait();
   }
 

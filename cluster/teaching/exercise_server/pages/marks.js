@@ -1,7 +1,7 @@
 // Marks and sealed results in words, for students and teachers.
 
 import { button, el } from "./dom.js";
-import { drawFacts, formatDate, formatShare } from "./grade-notes.js";
+import { deductPenalty, drawFacts, formatDate, formatPoints, formatShare } from "./grade-notes.js";
 
 /** @typedef {Pick<Marks["comments"][0], "file" | "line" | "text"> & {author?: string}} LineComment */
 
@@ -42,15 +42,18 @@ export function drawLineComments(comments, files, view, drawActions) {
   return el("ul", { id: "line-comments", "aria-label": "Comments on the code" }, ...sorted.map(draw));
 }
 
-/** Return an attempt's marks as its student reads them.
- * @type {(attempt: Attempt, parts: StudentView["manual"], view: SourceView) => (HTMLElement | string)[]} */
-export function drawMarks({ marks, submission }, parts, view) {
+/** Return an attempt's marks as its student reads them: after any penalty, like the points of the tests.
+ * @type {(attempt: Attempt, record: Pick<StudentView, "manual" | "rules">, view: SourceView) => (HTMLElement | string)[]} */
+export function drawMarks({ marks, submission, late }, { manual = {}, rules }, view) {
   if (!marks) return [];
   const facts = drawFacts(
-    Object.entries(parts ?? {}).map(([name, points_max]) => [
-      name,
-      formatShare({ points: marks.points[name], points_max }),
-    ]),
+    Object.entries(manual).map(([name, points_max]) => {
+      const given = { points: marks.points[name], points_max };
+      const counted = deductPenalty({ ...given, late }, rules);
+      const before =
+        counted.points === given.points ? "" : ` (${formatPoints(given.points)} before the penalty)`;
+      return [name, formatShare(counted) + before];
+    }),
   );
   return [
     facts.length ? el("dl", { id: "marks", "aria-label": "Marked by your teacher" }, ...facts) : "",
