@@ -115,28 +115,18 @@ class Runner:
             Unavailable: the cluster does not take programs now.
         """
         options = attrs.evolve(options, read_cache=False, write_cache=False)
-        graded = await self._grade(loaded, submitted, options, purpose, on_timeout)
-        has_failed = graded.results.public.points is None and not (graded.is_free or graded.doubt)
-        return _doubt_failure(graded) if has_failed and loaded.seal and purpose is Purpose.ATTEMPT else graded
-
-    async def _grade(
-        self,
-        loaded: LoadedVersion,
-        submitted: SubmittedFiles,
-        options: SubmitOptions,
-        purpose: Purpose,
-        on_timeout: OnTimeout,
-    ) -> Graded:
         try:
-            return await self._take_steps(loaded, submitted, options, purpose, on_timeout)
+            graded = await self._take_steps(loaded, submitted, options, purpose, on_timeout)
         except (Unavailable, CancelledError):
             raise
         except _HostFailed:
             results = _describe_failure(HOST_FAILED)
-            return Graded(results, HOST_FAILED, is_final=False, is_free=True, has_host_fault=True)
+            graded = Graded(results, HOST_FAILED, is_final=False, is_free=True, has_host_fault=True)
         except Exception as error:  # its text may quote a test or the submission
             self._log.error("grading a submission failed with {kind}", kind=type(error).__name__)
-            return Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
+            graded = Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
+        has_failed = graded.results.public.points is None and not (graded.is_free or graded.doubt)
+        return _doubt_failure(graded) if has_failed and loaded.seal and purpose is Purpose.ATTEMPT else graded
 
     async def _take_steps(
         self,
