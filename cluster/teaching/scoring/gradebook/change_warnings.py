@@ -73,7 +73,7 @@ def list_change_warnings(change: ExerciseChange) -> list[str]:
         *_check_late_work(rules),
         *_check_reveals(change),
         *_check_release(change),
-        *check_deadline(None if rules.closed else rules.end, change.now),
+        *check_deadline(None if rules.closed else rules.end, change.now, is_late=rules.end != rules.deadline),
         *_check_versions(change),
     ]
 
@@ -87,11 +87,12 @@ def explain_twins(count: int, course: str) -> str:
     )
 
 
-def check_deadline(deadline: datetime | None, now: datetime) -> list[str]:
-    """Return a warning if the deadline has passed."""
+def check_deadline(deadline: datetime | None, now: datetime, *, is_late: bool = False) -> list[str]:
+    """Return a warning if the deadline, or with `is_late` the end of late work, has passed."""
     if deadline is None or now <= deadline:
         return []
-    return [f"The deadline {format_time(deadline)} is in the past: nobody can submit"]
+    name = "end of late work" if is_late else "deadline"
+    return [f"The {name} {format_time(deadline)} is in the past: nobody can submit"]
 
 
 def list_loopholes(rules: Rules, exercise_rules: Rules) -> list[str]:

@@ -12,6 +12,7 @@ def test_deadline_is_shown_to_the_second_and_a_past_one_gets_a_warning():
     assert describe_rules(Rules(deadline=deadline)).startswith("deadline 2027-01-15 23:59:00 UTC")
     assert check_deadline(deadline, deadline) == []
     assert "is in the past" in check_deadline(deadline, deadline.replace(second=1))[0]
+    assert "The end of late work" in check_deadline(deadline, deadline.replace(second=1), is_late=True)[0]
 
 
 def test_rules_that_undo_each_other_get_a_warning():
