@@ -60,7 +60,8 @@ final class InternedConstants {
     /** Streams are slow in a new JVM, so only a text beyond ASCII is read from one. */
     private static String readText(byte[] bytes, int at) throws IOException {
         String text = new String(bytes, at + 2, readShort(bytes, at), StandardCharsets.US_ASCII);
-        return text.indexOf('\ufffd') < 0 ? text : new DataInputStream(new ByteArrayInputStream(bytes, at, bytes.length)).readUTF();
+        boolean isAscii = text.indexOf('\ufffd') < 0;
+        return isAscii ? text : new DataInputStream(new ByteArrayInputStream(bytes, at, bytes.length)).readUTF();
     }
 
     private static int readShort(byte[] bytes, int at) {
