@@ -64,7 +64,9 @@ def _declare(is_test: Mapping[str, bool], jars: Iterable[str], releases: Iterabl
     return DeclaredLayout(main, tests, jars=tuple(jars), java_release=parse_release(releases))
 
 
-def _read_text(folder: Path, name: str) -> str:
+def _read_xml(folder: Path, name: str) -> ElementTree.Element:
+    from xml.etree import ElementTree  # every `run` looks for these files, and most find none
+
     try:
         with check_readable(folder / name).open("rb") as file:
             data = file.read(MIB + 1)
@@ -72,13 +74,7 @@ def _read_text(folder: Path, name: str) -> str:
         raise ConfigError(f"{folder / name}: {error.strerror}") from error
     if len(data) > MIB:
         raise ConfigError(f"{folder / name}: a project file has at most 1 MiB")
-    return decode_source(data).text
-
-
-def _read_xml(folder: Path, name: str) -> ElementTree.Element:
-    from xml.etree import ElementTree  # every `run` looks for these files, and most find none
-
-    text = _read_text(folder, name).strip() or "<empty/>"
+    text = decode_source(data).text.strip() or "<empty/>"
     try:
         return ElementTree.fromstring(text)  # noqa: S314  (expat limits the expansion of entities)
     except ElementTree.ParseError as error:

@@ -13,9 +13,11 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import attrs
+import msgspec
 import urllib3
 from urllib3.exceptions import ConnectTimeoutError, HTTPError
 
+from cluster.api.schemas import Problem
 from cluster.errors import RemoteProtocolError, Unavailable
 
 OK = 200
@@ -77,6 +79,14 @@ def run_program(gateway: str, document: object) -> dict[str, Any]:
     if not (result := response.read_result()):
         raise Unavailable(f"a program failed on the cluster: {response.text[:300]}")
     return result
+
+
+def read_problem(body: str | bytes) -> Problem | None:
+    """Return the problem in the body of an error; None if it has none, as that of a proxy."""
+    try:
+        return msgspec.json.decode(body, type=Problem)
+    except msgspec.DecodeError:
+        return None
 
 
 def read_metric(node_url: str, name: str, label: str = "") -> list[float]:

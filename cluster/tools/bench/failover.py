@@ -24,6 +24,7 @@ from cluster.limits import MIB
 from cluster.local import namespaces
 from cluster.local.cluster import LocalCluster
 from cluster.local.processes import wait_until
+from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history, schedule
 from cluster.tools.drill.hosts import cut_links
@@ -37,9 +38,6 @@ RETURN_S = 120.0
 """How long a node may take after a fault until it is ready again: it warms up its JVMs."""
 
 SETTINGS = {"work.slots": 2, "log.rotate_bytes": 512 * MIB, "gateway.allow_anonymous": True}
-
-PROGRAM = """public class Sleep {{ public String run() throws Exception {{
-Thread.sleep({milliseconds}); return "{tag}"; }} }}"""
 
 
 class Kind(enum.StrEnum):
@@ -175,7 +173,7 @@ class _Failover:
     @contextlib.contextmanager
     def _submit(self, tag: str, milliseconds: int) -> Iterator[Future[str]]:
         """Send a program as a client does, and yield the future of its response."""
-        source = PROGRAM.format(milliseconds=milliseconds, tag=tag).encode()
+        source = (SLEEPER % (milliseconds, tag)).encode()
 
         def ask() -> str:
             try:

@@ -11,7 +11,6 @@ from functools import partial
 import msgspec
 
 from cluster import client
-from cluster.api.schemas import Problem
 from cluster.tools import http_client
 from cluster.tools.bench import submissions
 from cluster.tools.bench.ejection_watch import POLL_S, EjectionWatch
@@ -92,16 +91,8 @@ def _send(gateway: str, kinds: list[Callable[[], submissions.Submission]], _clie
     if result := response.read_result():
         return str(result["verdict"])
     time.sleep(RETRY_S)
-    return _describe_problem(response.status, response.text)
-
-
-def _describe_problem(status: int, body: str) -> str:
-    """Return the status and the cause of an error, without the numbers in which equal causes differ."""
-    try:
-        detail = msgspec.json.decode(body, type=Problem).detail
-    except msgspec.DecodeError:
-        detail = body.strip()
-    return f"HTTP {status}: {re.sub(r'[0-9]+', 'N', detail)}"
+    detail = problem.detail if (problem := http_client.read_problem(response.text)) else response.text.strip()
+    return f"HTTP {response.status}: {re.sub('[0-9]+', 'N', detail)}"  # equal causes differ in their numbers
 
 
 def format_page(report: Report) -> str:

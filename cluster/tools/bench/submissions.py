@@ -13,6 +13,9 @@ UNIT_TESTS = 10
 
 _HELLO = 'public class Main { public static void main(String[] a) { System.out.println("hello TAG"); } }'
 
+SLEEPER = 'public class Main { public String run() throws Exception { Thread.sleep(%d); return "%s"; } }'
+"""The source of a program that returns a text, given its milliseconds of sleep and that text."""
+
 _BUSY = """public class Main { public static void main(String[] a) {
     long odd = 1;
     for (long i = 0; i < %dL; i++) odd = odd * 31 + 2 * (odd >> 7);

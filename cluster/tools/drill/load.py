@@ -12,7 +12,6 @@ import time
 import msgspec
 
 from cluster.api.problem_codes import find_code
-from cluster.api.schemas import Problem
 from cluster.tools import http_client
 from cluster.tools.http_client import OK
 from cluster.tools.load_driver import Clients
@@ -168,19 +167,12 @@ def exchange(
     end = time.monotonic()
     message = response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
-    code = _read_code(message) if response.status in RETRYABLE else ""
+    problem = http_client.read_problem(message) if response.status in RETRYABLE else None
+    code = find_code(problem.code, problem.detail) if problem else ""
     attempt = Attempt(
         gateway, begin, end, response.status, message, retry_after, job, response.connected, code=code
     )
     return attempt, response.text
-
-
-def _read_code(text: str) -> str:
-    try:
-        problem = msgspec.json.decode(text, type=Problem)
-    except msgspec.DecodeError:
-        return ""
-    return find_code(problem.code, problem.detail)
 
 
 def backoff_after(refused: Attempt) -> float:

@@ -30,6 +30,7 @@ from cluster.errors import ClusterError
 from cluster.limits import MIB
 from cluster.local.cluster import GATEWAY, READY_S, LocalCluster
 from cluster.local.processes import wait_until
+from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history
 from cluster.tools.drill.load import REQUEST_TIMEOUT_S, Attempt, exchange
@@ -60,11 +61,6 @@ DISCONNECTS = 20
 LONG_MS = 20_000
 LOGGED_S = 1.0
 """Time after which a node's log entries are in its file."""
-
-_SOURCE = """public class P{number} {{
-  public String run() throws Exception {{ Thread.sleep({milliseconds}); return "{number}"; }}
-}}
-"""
 
 
 def measure_pressure(factor: float, seconds: float, base_port: int, log: Log) -> Pressure:
@@ -141,8 +137,7 @@ class _OverloadTest:
     def _build_request(self, milliseconds: int, tenant: str) -> tuple[str, str]:
         """Return the value that is to come back, and the body."""
         number = str(next(self._numbers))
-        source = _SOURCE.format(number=number, milliseconds=milliseconds)
-        return number, json.dumps({"source": source, "tenant": tenant})
+        return number, json.dumps({"source": SLEEPER % (milliseconds, number), "tenant": tenant})
 
     def _closed(self, clients: int, seconds: float) -> Phase:
         """Run this many clients; each sends its next request after a response, and pauses after a refusal."""

@@ -148,7 +148,8 @@ class PromptComparison:
                 differences.append(Difference(len(part.text), _describe(None, extra_line)))
             else:
                 return end
-        closest = _choose_closest(differences)
+        # Among equally long matches, the last quotes the fewest prompts.
+        closest = max(reversed(differences), key=lambda difference: difference.matched)
         has_no_prompt = part.prompts and len(differences) == 1 and output[position:].strip()
         if has_no_prompt:
             return Difference(closest.matched, f"{closest.message} ({_PROMPT_RULE})")
@@ -213,13 +214,6 @@ class PromptComparison:
                 return Difference(number, _describe(word, found and found[0]))
             position = found.end()
         return position
-
-
-def _choose_closest(differences: Sequence[Difference]) -> Difference:
-    """Return the difference after the longest match. Among equals, the last quotes the fewest prompts."""
-    longest = max(difference.matched for difference in differences)
-    closest = [difference for difference in differences if difference.matched == longest]
-    return closest[-1]
 
 
 def _find_prompt_ends(line: str) -> Iterator[int]:

@@ -12,10 +12,10 @@ from typing import TypeVar
 import attrs
 import msgspec
 
-from cluster.api.schemas import Problem
 from cluster.client.errors import Response
 from cluster.tools.bench.exam.browser import NETWORK_ERRORS, Browser
 from cluster.tools.bench.exam.tally import Step, Tally
+from cluster.tools.http_client import read_problem
 
 T = TypeVar("T")
 
@@ -101,7 +101,5 @@ class Calls:
 
 
 def _read_detail(response: Response) -> str:
-    try:
-        return msgspec.json.decode(response.body, type=Problem).detail
-    except msgspec.DecodeError:
-        return " ".join(response.body[:200].decode(errors="replace").split())
+    problem = read_problem(response.body)
+    return problem.detail if problem else " ".join(response.body[:200].decode(errors="replace").split())
