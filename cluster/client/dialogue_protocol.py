@@ -80,7 +80,7 @@ class DialogueProtocol:
     def receive(self, data: bytes) -> bytes:
         """Take received bytes, or none at the end of the connection; return the bytes to send."""
         replies = bytearray()
-        if self.ended:
+        if self.result is not None or self.error is not None:
             return b""
         try:
             if not data and self._rejection is None:
