@@ -8,8 +8,8 @@ from cluster.java.vm.flags import program_kernel_limits
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import UNSAFE
+from tests.hostile.rest import more_than_rest
 from tests.support.java_driver import JavaDriver, main_class, program
-from tests.support.waiting import eventually
 
 BOUNDS = program_kernel_limits(Limits()).cgroup
 
@@ -70,5 +70,4 @@ def test_nothing_of_a_program_is_left_in_the_groups(java: JavaDriver) -> None:
     """After many jobs at once, only the JVMs that wait for work have control groups."""
     jobs = {java.submit(program(main_class("System.exit(3);"), cpu_s=20.0)) for _ in range(6)}
     assert {java.read().id for _ in range(6)} == jobs
-    # The compiler, perhaps a spare one, and the waiting JVM.
-    eventually(lambda: len(java.cgroups()) <= 3, "the groups of the programs are removed")
+    assert not more_than_rest(java)
