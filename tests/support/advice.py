@@ -308,15 +308,12 @@ PROBLEMS = {
         TWICE,
         "published",
     ),
-    "higher maximum grade": Problem(
-        "out_of", "the maximum grade in Moodle", PAIR, TWICE, beside={"class.csv": WORKSHEET.format("12.5")}
-    ),
-    "lower maximum grade": Problem(
+    "other maximum grade": Problem(
         "out_of",
-        "Moodle accepts no grade above",
-        {**PAIR, "assignment.yml": "points: 20"},
+        "the maximum grade in Moodle",
+        {**PAIR, "assignment.yml": "out_of: 20"},
         TWICE,
-        beside={"class.csv": WORKSHEET.format("10.00")},
+        beside={"class.csv": WORKSHEET.format("12.5")},
     ),
     "column of the gradebook": Problem(
         "title", "the gradebook has", PAIR, TWICE, typed="title: task (8)", beside={"class.csv": GRADEBOOK}
