@@ -1,4 +1,8 @@
-// Reads what earlier releases left in a browser's storage or in a shared link. Other modules know one format.
+// Converts what earlier releases left in a browser's storage or in a shared link, so that other modules know only
+// the current format. The storage may hold the only copy of a user's code, so it is copied before it is removed.
+//
+// A project's key holds its current version, and the same key with `:replaced` an array of the versions that an
+// example, a link or a folder replaced. The keys of a playground in an iframe have a `place`: `:frame:HASH`.
 
 import { digest } from "./digest.js";
 import { fileNameFor } from "./java-text.js";
@@ -10,7 +14,7 @@ const PROJECT = "javacluster:project";
 const OLD_KEY = /^(?:javacluster:project(:frame:\w+)?(?::replaced)?|program|replaced)$/;
 
 /** Return the projects of `OLD_KEY` as entries, and a function that removes them. They had no dates. Their keys
- * follow from their content, as two tabs may move them at once.
+ * follow from their content, as two tabs may move them at once. Dates 1 ms apart preserve their order.
  * @type {(parse: (value: any) => Project) => {added: ProjectEntry[], forget: () => void}} */
 export function listOldProjects(parse) {
   const items = /** @type {const} */ (["sessionStorage", "localStorage"]).flatMap((store) =>
@@ -51,7 +55,9 @@ function readOldValues(text, parse) {
   }
 }
 
-/** Up to release 0.10.0, each address of a page had its own version of an embedded project. Gather them.
+/** Up to release 0.10.0, each address of a page had its own version of an embedded project. Gather them
+ * under the simplified `address`: one becomes the current version, and the others replaced ones.
+ * `ending` identifies the project within the page.
  * @type {(address: string, ending: string, simplify: (address: string) => string) => void} */
 export function gatherEmbedded(address, ending, simplify) {
   const key = `${PROJECT}:${address}${ending}`;
@@ -75,7 +81,8 @@ export function migrateProject(value) {
   return { ...value, files: [{ name: fileNameFor(text), text }] };
 }
 
-/** Up to release 0.10.0, a student's items had this name, which the gateway could give to another student.
+/** Return the name under which releases up to 0.10.0 stored a student's items: the exercise or course,
+ * and the student's number. The gateway could give that number to another student.
  * @param {string} owner */
 export const nameByNumber = (owner) => owner.split(".", 2).join(".");
 
@@ -92,7 +99,8 @@ export function listUnownedItems(url) {
 /** Release 0.10.0 stored the name of any teacher under this key. */
 export const UNOWNED_AUTHOR = "javacluster.author";
 
-/** Return the origin of a stored draft. Release 0.4.0 stored only the names of the starter files that it had seen.
+/** Return the origin of a student's draft: the revision and the starter files that it began from. Release 0.4.0
+ * stored only the names of the starter files that it had seen, so the revision is empty, which means unknown.
  * @type {(record: {origin?: DraftOrigin}, owner: string, starter: Record<string, string>) => DraftOrigin} */
 export function migrateOrigin({ origin }, owner, starter) {
   if (origin) return origin;

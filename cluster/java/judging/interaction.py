@@ -41,8 +41,8 @@ least `TURNS_S` seconds."""
 
 ROLE = "interactor"
 """Name of an interactor in messages."""
-_WAITED = 0.1
-"""A program that computed for less than this part of its time waited; a busy host gives one more, too."""
+_IDLE_CPU_SHARE = 0.1
+"""A program with a smaller share of CPU time was waiting for input: even a busy host grants more."""
 
 
 @attrs.define
@@ -53,12 +53,12 @@ class InteractiveRun:
         program, interactor: their JVMs.
         turns_s: seconds that all turns of the interactor may take together.
         judge: returns the judgement in the interactor's run, given the program's output.
-        told: the program's run, once it has ended.
-        judged: the interactor's run, once it has ended.
+        program_run: the program's run, once it has ended.
+        interactor_run: the interactor's run, once it has ended.
         program_first: whether the program ended before the interactor.
-        late: whether the interactor went on for too long after the program.
-        slow: whether the interactor's turns took more than `turns_s`.
-        starvation: not empty if the interactor was late or slow by the host's fault.
+        outlived: whether the interactor went on for more than `AFTER_S` after the program.
+        turns_exceeded: whether the interactor's turns took more than `turns_s`.
+        starvation: not empty if the interactor exceeded either limit because the host gave it too little CPU.
     """
 
     program: OneShot
@@ -66,11 +66,11 @@ class InteractiveRun:
     clock: IReactorTime
     turns_s: float
     judge: Callable[[Run, bytes], Judgement]
-    told: Run | None = None
-    judged: Run | None = None
+    program_run: Run | None = None
+    interactor_run: Run | None = None
     program_first: bool = False
-    late: bool = False
-    slow: bool = False
+    outlived: bool = False
+    turns_exceeded: bool = False
     starvation: str = ""
     _turn_began: float = 0.0
     _interactor_first: bool = False
@@ -99,10 +99,10 @@ class InteractiveRun:
         self._turn_began = self.clock.seconds()
 
     def _end_turn(self) -> None:
-        if self.program.has_program and self.told is None and self.judged is None:
+        if self.program.has_program and self.program_run is None and self.interactor_run is None:
             self.program.wall.time.exempt(self.clock.seconds() - self._turn_began)
             if self.program.wall.time.uncharged_s > self.turns_s:
-                self.slow = True
+                self.turns_exceeded = True
                 self._stop_interactor(self.turns_s, 0.0)
         self._begin_turn()
 
@@ -113,7 +113,7 @@ class InteractiveRun:
 
     def program_ended(self, run: Run) -> Run:
         """End the interactor's input; a program that failed needs no judgement."""
-        self.told = run
+        self.program_run = run
         self.program_first = not self._interactor_first
         self.interactor.end_input()
         if run.verdict is not Verdict.OK:
@@ -124,7 +124,7 @@ class InteractiveRun:
     def interactor_ended(self, run: Run) -> Run:
         """End the program's input; a program that is wrong need not go on."""
         self._end_turn()
-        self.judged = run
+        self.interactor_run = run
         self.program.end_input()
         if self.judge(run, b"").verdict is not Verdict.OK:
             self.program.cancel()
@@ -132,7 +132,7 @@ class InteractiveRun:
 
     def too_late(self) -> None:
         """End an interactor that goes on for too long after the program."""
-        self.late = True
+        self.outlived = True
         self._stop_interactor(AFTER_S, self._waited_before_end_s)
 
     def _stop_interactor(self, limit_s: float, waited_before_s: float) -> None:
@@ -167,7 +167,7 @@ class _Relay:
 
 
 async def interact(
-    work: JobRun,
+    job: JobRun,
     task: JvmTask,
     key: PoolKey,
     number: int | None,
@@ -180,32 +180,35 @@ async def interact(
     can be started, and with JobStarved.
 
     Args:
-        work, task, key, number: the program, as for `JobRun.run`.
+        task, key, number: the program, the kind of its JVM, and its number in the live output.
         interactor: the interactor.
         files: what it finds in its working directory.
     """
+    # A JVM that dies before it has its program has run nothing, and costs a try. A kill during the run may be
+    # the program's own doing, such as its use of memory, so there are fewer reruns.
     tries = TRIES
     reruns = RERUNS
     while tries:
-        if work.is_over():
-            run = work.build_skipped_run()
+        if job.is_over():
+            run = job.build_skipped_run()
             return run, Judgement(run.verdict, run.message)
-        talk = await _talk(work, task, key, number, interactor.task(files), interactor, fresh=reruns < RERUNS)
-        if talk is None or not talk.program.has_program:
+        fresh = reruns < RERUNS
+        pair = await _run_pair(job, task, key, number, interactor.task(files), interactor, fresh=fresh)
+        if pair is None or not pair.program.has_program:
             tries -= 1
             continue
-        work.raise_if_starved(talk.program.wall.starvation, talk.starvation, talk.interactor.wall.starvation)
-        struck = talk.program.killed_externally or talk.interactor.killed_externally
-        reruns -= struck
-        if not struck or reruns < 0 or work.cancelled:
-            return _concluded(talk)
-        work.count_external_kill()
-    work.recheck_jdk()
+        job.raise_if_starved(pair.program.wall.starvation, pair.starvation, pair.interactor.wall.starvation)
+        was_killed = pair.program.killed_externally or pair.interactor.killed_externally
+        reruns -= was_killed
+        if not was_killed or reruns < 0 or job.cancelled:
+            return _decide_verdict(pair)
+        job.count_external_kill()
+    job.recheck_jdk()
     raise WorkerUnavailable
 
 
-async def _talk(
-    work: JobRun,
+async def _run_pair(
+    job: JobRun,
     task: JvmTask,
     key: PoolKey,
     number: int | None,
@@ -220,66 +223,72 @@ async def _talk(
     time comes first: if both wait for each other, the program is late, not the interactor.
     """
     turns_s = max(TURNS_S, TURNS_FACTOR * task.limits.wall_s)
+    # The interactor's own limit exceeds all that it may wait for: the program's time with its extension on a
+    # busy host, all turns, the start of the program's JVM, and the time after the program, with a margin.
     wall_s = task.limits.wall_s + bound_extension(task.limits.wall_s) + turns_s + START_S + 2 * AFTER_S
     judging = attrs.evolve(judging, limits=msgspec.structs.replace(judging.limits, wall_s=wall_s))
-    judge = interactor.work.take(interactor.key, fresh=fresh)
-    from_judge = _Relay(judge)
-    judged, begun = _start_interactor(work, judge, judging, from_judge)
+    helper = interactor.work.take(interactor.key, fresh=fresh)
+    from_interactor = _Relay(helper)
+    ended, begun = _start_interactor(job, helper, judging, from_interactor)
     await begun
-    if work.cancelled or not judge.has_program:
-        judge.cancel()
-        await judged
+    if job.cancelled or not helper.has_program:
+        helper.cancel()
+        await ended
         return None
     try:
-        program = work.take(key, fresh=fresh)
+        program = job.take(key, fresh=fresh)
     except WorkerUnavailable:
-        judge.cancel()
-        await judged
+        helper.cancel()
+        await ended
         raise
-    talk = InteractiveRun(program, judge, work.clock, turns_s, interactor.judge)
-    options = talk.join(from_judge, work.connect(program, number))
-    judged.addCallback(talk.interactor_ended)
-    await program.run(task, work.remaining_s, options).addCallback(talk.program_ended)
-    timer = work.clock.callLater(AFTER_S, talk.too_late)
-    await judged
+    pair = InteractiveRun(program, helper, job.clock, turns_s, interactor.judge)
+    options = pair.join(from_interactor, job.connect(program, number))
+    ended.addCallback(pair.interactor_ended)
+    await program.run(task, job.remaining_s, options).addCallback(pair.program_ended)
+    timer = job.clock.callLater(AFTER_S, pair.too_late)
+    await ended
     if timer.active():
         timer.cancel()
-    return talk
+    return pair
 
 
 def _start_interactor(
-    work: JobRun, judge: OneShot, task: JvmTask, relay: _Relay
+    job: JobRun, helper: OneShot, task: JvmTask, relay: _Relay
 ) -> tuple[Deferred[Run], Deferred[None]]:
     """Return the run, and a Deferred that fires when the JVM has its program, or has ended without it."""
     begun: Deferred[None] = Deferred()
 
-    def tell() -> None:
+    def notify() -> None:
         if not begun.called:
             begun.callback(None)
 
     options = RunOptions(
-        budget=work.budget, keeps_stdin_open=True, on_ready=tell, on_output=relay.pass_on, on_exit=tell
+        budget=job.budget, keeps_stdin_open=True, on_ready=notify, on_output=relay.pass_on, on_exit=notify
     )
-    judged = judge.run(task, work.remaining_s, options)
-    if judge.has_program or not judge.jvm.alive:
-        tell()
-    return judged, begun
+    ended = helper.run(task, job.remaining_s, options)
+    if helper.has_program or not helper.jvm.alive:
+        notify()
+    return ended, begun
 
 
-def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
-    """Return the program's run and the judgement; whoever failed first is to blame."""
-    run = talk.told
-    judged = talk.judged
-    if run is None or judged is None:
+def _decide_verdict(pair: InteractiveRun) -> tuple[Run, Judgement]:
+    """Return the program's run and the judgement.
+
+    The side that failed first is to blame, because its end usually makes the other side fail too. A program
+    that failed never passes, even if the interactor accepts its output.
+    """
+    run = pair.program_run
+    interactor_run = pair.interactor_run
+    if run is None or interactor_run is None:
         raise RuntimeError("both have to end first")
-    if talk.slow:
-        return run, failed(ROLE, f"it took more than {talk.turns_s:g} s to answer the program")
-    if run.verdict is not Verdict.OK and talk.program_first:
-        return run, Judgement(run.verdict, _waiting(run), 0.0)
-    if talk.late:
+    if pair.turns_exceeded:
+        return run, failed(ROLE, f"it took more than {pair.turns_s:g} s to answer the program")
+    if run.verdict is not Verdict.OK and pair.program_first:
+        return run, Judgement(run.verdict, _explain_timeout(run), 0.0)
+    if pair.outlived:
         return run, failed(ROLE, f"it did not end within {AFTER_S:g} s after the program")
-    judgement = talk.judge(judged, run.stdout)
-    if judgement.verdict is Verdict.CHECKER_ERROR and talk.program_first:
+    judgement = pair.judge(interactor_run, run.stdout)
+    if judgement.verdict is Verdict.CHECKER_ERROR and pair.program_first:
         after = f"{judgement.message}, after the program had ended"
         return run, attrs.evolve(judgement, message=after)
     if judgement.verdict is Verdict.OK and run.verdict is not Verdict.OK:
@@ -287,8 +296,9 @@ def _concluded(talk: InteractiveRun) -> tuple[Run, Judgement]:
     return run, judgement
 
 
-def _waiting(run: Run) -> str:
+def _explain_timeout(run: Run) -> str:
     """Return the run's message; of a program that waited for ever, it says what may be the reason."""
-    if (run.verdict, run.detail) != (Verdict.TIME_LIMIT, KillCause.WALL) or run.cpu_s > _WAITED * run.wall_s:
+    is_wall_timeout = (run.verdict, run.detail) == (Verdict.TIME_LIMIT, KillCause.WALL)
+    if not is_wall_timeout or run.cpu_s > _IDLE_CPU_SHARE * run.wall_s:
         return run.message
     return f"{run.message}, and waited for the interactor: it must flush its output and read all answers"

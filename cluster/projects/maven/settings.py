@@ -1,4 +1,9 @@
-"""The settings with which `mvn test` compiles and runs the tests of an evaluated POM."""
+"""Reads from an evaluated POM the settings with which `mvn test` compiles and runs the tests.
+
+Maven itself never runs, so no difference from it may go unnoticed. Each plugin and parameter is either
+applied, or listed here as harmless (without effect on the tests' results), or passed to `skip`, which reports
+it to the user as not applied. Unknown and unreadable elements are therefore warnings, and never errors.
+"""
 
 from __future__ import annotations
 
@@ -16,8 +21,8 @@ from cluster.projects.selection import NameFilter
 from cluster.projects.settings import BuildSettings, SettingsBuilder
 
 _PROFILES_MAX = 30
-"""Inactive profiles that are examined. Further ones are named unread."""
-_VALUE_MAX = 4000
+"""Inactive profiles that are examined, at the cost of one evaluation each. All further ones are reported."""
+_ARG_LINE_MAX = 4000
 _SUREFIRE = "maven-surefire-plugin"
 _COMPILER = "maven-compiler-plugin"
 _DEFAULT_EXECUTIONS = frozenset({"default-test", "default-compile", "default-testCompile"})
@@ -34,6 +39,7 @@ _HARMLESS_UNTIL_BOUND = re.compile(
 )
 """Plugins that do nothing to the tests unless they have an execution."""
 _LATE_PHASES = frozenset({"prepare-package", "package", "install", "deploy", "site", "clean", "none"})
+"""Phases that `mvn test` does not reach, so executions in them are harmless."""
 _HARMLESS_IN_BUILD = re.compile(
     r"plugins|pluginManagement|finalName|defaultGoal|directory|(?:testS|scriptS|s)ourceDirectory"
     r"|(?:testO|o)utputDirectory|resources|testResources"
@@ -65,10 +71,11 @@ _USER_PROPERTY = {
 }
 """Properties that set a parameter which the plugin's configuration lacks."""
 _LATE_PROPERTY = re.compile(r"@(?=\{)")
+"""The start of Surefire's `@{name}`. No plugin changes properties here, so it equals `${name}`."""
 
 
 def read_settings(pom: Pom) -> BuildSettings:
-    """Return the settings of a module. They name each inactive profile that would change them."""
+    """Return the settings of a module. They report each inactive profile that would change them."""
     settings = _Parser(pom).read()
     skipped = []
     for number, (file, profile) in enumerate(each for each in pom.profiles if each.element not in pom.active):
@@ -110,6 +117,7 @@ class _Parser:
         return builder.finish()
 
     def _read_remote_parent(self) -> None:
+        """Report a parent outside the project, which is not read. Spring Boot's sets one known option."""
         self._builder.file, oldest = self._pom.lineage[-1]
         parent = child_text(oldest, "parent/artifactId")
         if parent == "spring-boot-starter-parent":
@@ -118,6 +126,7 @@ class _Parser:
             self._builder.skip(f"the plugins of the parent {parent}")
 
     def _check_build(self, section: Element) -> None:
+        """Report the elements, plugins and executions that could affect the tests."""
         skip = self._builder.skip
         for element in section.iterfind("build/*"):
             if len(element) and not _HARMLESS_IN_BUILD.fullmatch(element.tag):
@@ -152,6 +161,7 @@ class _Parser:
         configured: set[str] = set()
         for file, configuration in self._list_configurations(plugin):
             for element in configuration:
+                # As in Maven, a later value replaces an earlier one, but maps and appended lists are merged.
                 is_added = (
                     element.tag == "systemPropertyVariables" or element.get("combine.children") == "append"
                 )
@@ -216,16 +226,16 @@ class _Parser:
         return True
 
     def _read_arguments(self, element: Element) -> None:
-        """Apply each option whose properties are defined, and name the others."""
+        """Apply each option whose properties are defined, and report the others."""
         words = []
-        for word in shlex.split(_LATE_PROPERTY.sub("$", (element.text or "")[:_VALUE_MAX])):
+        for word in shlex.split(_LATE_PROPERTY.sub("$", (element.text or "")[:_ARG_LINE_MAX])):
             try:
                 text = self._properties.expand(word, "argLine")
             except DependencyError:
                 self._builder.skip(f"{word.partition('=')[0]} in <argLine>")
             else:
                 words += shlex.split(text) if word.startswith("${") else [text]
-        if len(element.text or "") > _VALUE_MAX:
+        if len(element.text or "") > _ARG_LINE_MAX:
             raise ValueError("the options are too long")
         self._builder.add_jvm_options(words)
 
@@ -246,6 +256,7 @@ class _Parser:
             self._builder.skip(f"property {name}")
 
     def _select_names(self) -> None:
+        """Select tests as Surefire does: `<test>` overrides both `<includes>` and `<excludes>`."""
         patterns = self._patterns
         listed = patterns.get("test") or patterns.get("includes", [])
         includes = tuple(each for each in listed if not each.startswith("!"))

@@ -1,4 +1,9 @@
-"""The results of `pressure`, and whether the documented guarantees held (W4, W9; pure)."""
+"""Summarizes the overload drill, and checks its results. The module does no I/O.
+
+An overloaded cluster must refuse at once instead of slowing down the jobs that it accepts (W4), must keep
+serving a tenant with few requests while another floods it, and must cancel the job of a client that has
+disconnected (W9). Overload without any refusal fails too, because it has tested nothing.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +15,7 @@ from cluster.tools.reports import Percentiles
 
 REFUSED_MS = 50.0
 FREED_MS = 100.0
+"""Bounds on the 99th percentiles of a refusal and of a cancellation. Neither has to wait for a job."""
 SLOWER = 1.5
 """How many times as long an accepted job may take under overload as with a full queue."""
 
@@ -31,7 +37,13 @@ class Phase(msgspec.Struct, frozen=True):
 
 
 class Pressure(msgspec.Struct, frozen=True):
-    """All results; times from a client's disconnecting are measured by the same clock as the logs."""
+    """The results of all phases.
+
+    Attributes:
+        alone, full, overload: one client; as many as fill the queue; many times the cluster's throughput.
+        calm_alone, calm_in_flood: the tenant with few requests, without and during another tenant's `flood`.
+        slot_freed, place_freed: from a disconnect until the job's worker slot or place in the queue is free.
+    """
 
     machine: str
     alone: Phase

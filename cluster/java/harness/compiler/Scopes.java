@@ -20,7 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads javac's scopes, in the same way with and without a submission. */
+/**
+ * Looks up names in javac's scopes, to detect a submission that changes the meaning of a name in the teacher's tests.
+ *
+ * <p>The tests are read once alone and once with the submission, and the results are compared. Both readings use these
+ * methods, so that every difference is due to the submission. A lookup returns all candidates that the source can
+ * access, and not only the one that javac chooses, so that a hidden declaration is found too.
+ */
 final class Scopes {
     /** The field with the classes of a source's imported modules; empty on a JDK without such imports. */
     private static final Optional<Field> MODULE_IMPORTS = Stream.of(JCCompilationUnit.class.getFields())

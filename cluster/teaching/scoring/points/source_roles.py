@@ -1,7 +1,12 @@
 """Decides which of the sources beside the tests are provided, and which ones students write.
 
-A project does not record this. The assignment's own evidence comes first, then that of the submissions.
-Conflicting evidence is a doubt.
+A submission is compiled with the teacher's version of a PROVIDED source, with its own version of a STUDENT
+source, and with the teacher's FALLBACK source only if it has none. A wrong role changes points: it discards a
+student's work, or fails a submission for a file that nobody asked for.
+
+A project does not record the roles. `infer_role` guesses from the assignment's files, `survey_submissions`
+counts what students submitted, and `resolve_roles` combines both. Conflicting evidence becomes a `Doubt`: a
+question to the teacher, which holds back the grades. A role that is not `inferred` is never changed.
 """
 
 from __future__ import annotations
@@ -40,11 +45,13 @@ def infer_role(
         solution: the fingerprints of the reference solution's sources, by simple class name.
         layout: the layout's name. Students get a copy of a project, and may extend its interfaces.
     """
+    # Students own the files in a project's `src/main`, so their version of such a file takes precedence.
     supplied = Role.FALLBACK if source.in_main else Role.PROVIDED
     versions = {solution[name] for name in source.types if name in solution}
     test_names = {test for name in source.types for test in list_test_names(name)}
     if versions - {fingerprint(source.text)}:
         return attrs.evolve(source, role=Role.STUDENT, reason="the solution has another version")
+    # An interface has no code to write, and a class that the solution lacks is not part of the task.
     if is_pure_interface(source.text):
         role = supplied if layout == PLAIN else Role.FALLBACK
         reason = INTERFACE
@@ -141,6 +148,7 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
         changed = survey.changed[source.path]
         missing = survey.missing[source.path]
         if role is None:
+            # The likelier answer comes first, and is the role until the teacher answers.
             is_written = changed > missing and not _is_lacking(assignment, source)
             role = Role.STUDENT if is_written else Role.PROVIDED
             cause = (
@@ -153,7 +161,8 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
             doubts.append(Doubt(cause, (written, provided) if is_written else (provided, written)))
             source = attrs.evolve(source, inferred=False)
         elif role is Role.STUDENT and not assignment.solution and 0 < survey.total <= 2 * changed:
-            source = attrs.evolve(source, inferred=False)  # so that no change of it is a doubt
+            # Half of the submissions change it, which confirms the role: no such change is a doubt later.
+            source = attrs.evolve(source, inferred=False)
         resolved.append(attrs.evolve(source, role=role))
     return attrs.evolve(assignment, sources=tuple(resolved)).with_warnings(*doubts)
 
@@ -180,13 +189,18 @@ def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | No
     if source.role is Role.PROVIDED:
         is_contradicted = changed > 1 and most_change_it
         return None if is_contradicted else Role.PROVIDED
-    if is_plain and survey.adding:  # tests with the classes that they need, for students to add theirs
+    # The role is undecided. If students add the tested classes to a plain folder, the folder's own classes
+    # are there to support the tests, unless most students change those too.
+    if is_plain and survey.adding:
         if not most_change_it:
             return Role.PROVIDED
         if 2 * survey.adding >= survey.total:  # a few scratch classes must not stop the grading
             return None
+    # A class that no submission lacks need not be supplied, so each student's own version is safe to use.
     if most_change_it or not missing:
         return Role.STUDENT
+    # Some submissions lack it. That proves it provided only if nobody changes it, and in a project only if
+    # too many lack it to have forgotten it.
     if changed or (source.in_main and missing < _EVIDENCE_MIN):
         return None
     return Role.FALLBACK if source.in_main else Role.PROVIDED

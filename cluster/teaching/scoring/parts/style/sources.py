@@ -1,6 +1,8 @@
 """Places a submission's own sources at their paths in the project, with their bytes as they were saved.
 
 Checks may depend on names, folders, line endings and tabs, which the program for the compiler has lost.
+Style points are for the student's own work, so copies of the teacher's files are left out. So is a student's
+version of a test or a provided class, which grading replaces, unless it is a test that students are to write.
 """
 
 from __future__ import annotations
@@ -41,6 +43,7 @@ class OwnSource(NamedTuple):
 
     def encode(self, encoding: str) -> bytes:
         """Return the bytes for a project with this encoding, converted if the student used another."""
+        # Only UTF-8 is a target: it can represent every text.
         if encoding.upper().replace("-", "") != "UTF8":
             return self.content
         text, is_legacy = decode_source(self.content)
@@ -55,11 +58,11 @@ class SourcePlacer:
     def __init__(self, assignment: Assignment, style: Style, policy: Policy) -> None:
         self._style = style
         teachers = assignment.select(Role.TEST, Role.PROVIDED)
-        self._reserved = {name for each in teachers for name in read_declarations(each.text).names()}
-        self._tested = policy.select_public(find_test_words(assignment))
-        self._asks_for_tests = bool(assignment.faulty)
-        self._copies = {each.text for each in (*teachers, *assignment.select(Role.FALLBACK))}
-        self._copies |= {decode_source(each).text for each in style.descriptors.values()}
+        self._teacher_classes = {name for each in teachers for name in read_declarations(each.text).names()}
+        self._used_by_tests = policy.select_public(find_test_words(assignment))
+        self._asks_for_tests = bool(assignment.faulty)  # faulty versions exist to grade students' tests
+        self._teacher_texts = {each.text for each in (*teachers, *assignment.select(Role.FALLBACK))}
+        self._teacher_texts |= {decode_source(each).text for each in style.descriptors.values()}
         self._starter = {each.text for each in assignment.select(Role.STUDENT) if style.has_starter}
         self._modules = {each.name: each.module for each in assignment.sources if each.module in style.roots}
 
@@ -73,13 +76,15 @@ class SourcePlacer:
         for name, saved, content in _list_saved(files, contents):
             text = decode_source(content).text
             declarations = read_declarations(text)
-            is_replaced = not self._reserved.isdisjoint(declarations.names())
+            is_replaced = not self._teacher_classes.isdisjoint(declarations.names())
+            # Uploads lose their folders, so JUnit's imports also mark a test, or a helper if students write
+            # tests. A class that the teacher's tests use remains part of the program, whatever it imports.
             is_test = _TEST_FOLDER in f"/{saved}" or (
                 declarations.imports_junit
                 and (self._asks_for_tests or declares_tests(text))
-                and (is_replaced or self._tested.isdisjoint(declarations.types))
+                and (is_replaced or self._used_by_tests.isdisjoint(declarations.types))
             )
-            if text in self._copies or (is_replaced and not (is_test and self._asks_for_tests)):
+            if text in self._teacher_texts or (is_replaced and not (is_test and self._asks_for_tests)):
                 continue
             file = saved.rpartition("/")[2]
             name = name or (
@@ -91,7 +96,7 @@ class SourcePlacer:
         return placed
 
     def _locate(self, name: str, saved: str, *, is_test: bool) -> str:
-        """Keep the path below the source folder. An upload loses folders, so it gets its package's."""
+        """Return the path as saved below the source folder, or else one in the package's folder."""
         roots = self._style.roots
         named = (each for each in roots if each and f"/{each}" in f"/{saved}")
         module = max(named, key=len, default=self._modules.get(name, next(iter(roots))))
@@ -118,7 +123,7 @@ def _list_saved(files: Tree, contents: Contents) -> Iterator[tuple[str, str, byt
                 seen.add(file.name)
                 yield name, file.name, file.read(SOURCE_MAX)
     projects = {_find_project(name) for name in seen}
-    others = [file for file in unpack(files, []) if _is_addition(file.name, projects)]
+    others = [file for file in unpack(files, []) if _is_test_or_descriptor(file.name, projects)]
     if len(others) > FILES_MAX or sum(file.size for file in others) > TOTAL_MAX:
         raise Unreadable(f"its tests have more than {FILES_MAX} files or {TOTAL_MAX // MIB} MiB")
     for file in others:
@@ -129,7 +134,7 @@ def _find_project(path: str) -> str:
     return f"/{path}".partition("/src/")[0] if "/src/" in f"/{path}" else ""
 
 
-def _is_addition(path: str, projects: set[str]) -> bool:
-    """Whether a file is a test or a descriptor of the version that is graded, and not of an older copy."""
+def _is_test_or_descriptor(path: str, projects: set[str]) -> bool:
+    """Whether a file is a test, `package-info` or `module-info` of the graded project, not of an old copy."""
     is_wanted = path.rpartition("/")[2] in DESCRIPTORS or (is_source(path) and _TEST_FOLDER in f"/{path}")
     return is_wanted and (not projects or _find_project(path) in projects)
