@@ -236,7 +236,8 @@ def show_help(ctx: click.Context, words: tuple[str, ...]) -> None:
 def _warn_of_ignored(file: Path, tokens_file: str) -> None:
     """Name the values without an effect in a valid node.yml and its tokens. They don't stop a node."""
     from cluster.config import ignored_limits, tokens
-    from cluster.config.yaml import read_file, warn_of_repeated_keys
+    from cluster.config.files import read_file
+    from cluster.config.yaml import warn_of_repeated_keys
 
     text = read_file(file)
     for warning in (*ignored_limits(text), *warn_of_repeated_keys(text)):

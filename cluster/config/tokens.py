@@ -22,8 +22,9 @@ import msgspec
 import yaml
 from msgspec import Meta
 
+from cluster.config.files import read_file
 from cluster.config.schema_errors import faults
-from cluster.config.yaml import read_file, read_yaml, warn_of_repeated_keys, with_lines
+from cluster.config.yaml import read_yaml, warn_of_repeated_keys, with_lines
 from cluster.errors import ConfigError
 from cluster.limits import SHARE_MAX, TENANT_MAX
 

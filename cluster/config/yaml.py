@@ -5,13 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterator
 from itertools import chain
-from pathlib import Path
 from typing import Any, NamedTuple
 
 import yaml
 
 from cluster.errors import ConfigError
-from cluster.text_files import NotText, text_of
 
 DEPTH_MAX = 50
 """Levels of nested brackets that are allowed; PyYAML takes seconds for thousands of them."""
@@ -86,16 +84,6 @@ class _Loader(yaml.SafeLoader):
                 "put it in quotes if it is a text"
             ) from error
         return node.value if isinstance(value, int) and value.bit_length() > _NUMBER_BITS_MAX else value
-
-
-def read_file(path: Path) -> str:
-    """Return the text of a settings file; raise ConfigError if it can't be read."""
-    try:
-        return text_of(path.read_bytes())
-    except OSError as error:
-        raise ConfigError(f"{path}: can't be read: {error.strerror}") from error
-    except NotText as error:
-        raise ConfigError(f"{path}: {error}") from error
 
 
 def read_yaml(text: str, *, verbatim: bool = False) -> Any:

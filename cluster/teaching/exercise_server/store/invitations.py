@@ -16,7 +16,10 @@ def list_all(execute: Execute, tenant: str, now: float) -> tuple[Invitation, ...
         " OR course IN (SELECT id FROM courses WHERE tenant = ?)) ORDER BY name, expires",
         (int(now), tenant, tenant),
     )
-    return tuple(Invitation(*row, datetime.fromtimestamp(expires, UTC)) for *row, expires in rows)
+    return tuple(
+        Invitation(invitation, exercise, course, name, datetime.fromtimestamp(expires, UTC))
+        for invitation, exercise, course, name, expires in rows
+    )
 
 
 def exists(execute: Execute, invitation: str) -> bool:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from itertools import zip_longest
 
@@ -102,8 +101,7 @@ def _is_same_token(expected: re.Match[str], found: re.Match[str], compare: Compa
 
 def _count_common(expected: str, found: str) -> int:
     """Return the offset of the first different character; 0 if one text is the start of the other."""
-    common = os.path.commonprefix([expected, found])  # noqa: RUF071 (these are no paths)
-    return 0 if common in {expected, found} else len(common)
+    return next((at for at, (one, other) in enumerate(zip(expected, found, strict=False)) if one != other), 0)
 
 
 def _excerpt(value: str, token: re.Match[str] | None, offset: int) -> str:
