@@ -520,6 +520,13 @@ def test_a_data_file_of_the_folder_is_given_to_students_and_taken_back(browser, 
     given = page.text("#public-files")
     assert [name in given for name in ("a.csv", "b[1].csv", "c.txt")] == [False, True, True]
     assert page.violations() == []
+    page.click("b[1].csv")
+    page.click("Rename file")
+    page.press("d", Keys.ENTER)
+    page.wait_for("[role=tab][aria-selected=true]", "d.csv")
+    assert ("Ready to publish" in page.check(), "data/d.csv" in page.text("#public-files")) == (True, True)
+    page.click("Delete file")
+    assert "Ready to publish" in page.check()
 
 
 def test_a_deleted_file_outlasts_a_reload_and_a_new_title_outlasts_broken_yaml(browser, url, tmp_path):

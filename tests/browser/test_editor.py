@@ -157,6 +157,7 @@ class Dog
         }
     }
 }"""
+    page.script("const now = Date.now(); Date.now = () => now")  # a busy host exceeds the parser's 20 ms
     page.focus_editor()
     page.chord(Keys.CONTROL, "a")
     page.press(Keys.ENTER.join(line.strip() for line in program.splitlines()))

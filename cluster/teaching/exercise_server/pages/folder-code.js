@@ -2,7 +2,7 @@
 
 import { button, el } from "./dom.js";
 import { baseName, isSource, isVisible, templateFor } from "./project.js";
-import { setNames } from "./test-rows.js";
+import { escapePattern, setNames } from "./test-rows.js";
 import { Workspace } from "./workspace.js";
 
 /** @typedef {import("./folder-draft.js").Part} Part */
@@ -176,6 +176,18 @@ export class FolderCode {
       own,
       files.map((file) => ({ ...file, part: this.#part })),
     );
+    // An entry of `show` follows a renamed file, and goes with a deleted one.
+    /** @type {(some: ProjectFile[], others: ProjectFile[]) => string[]} */
+    const subtract = (some, others) =>
+      some.flatMap(({ name }) => (others.some((other) => other.name === name) ? [] : escapePattern(name)));
+    const [gone, added, shown] = [subtract(own, files), subtract(files, own), draft.listNames("show")];
+    const renamed = gone.length === 1 && added.length === 1 ? added : [];
+    if (shown.some((each) => gone.includes(each)))
+      setNames(
+        draft,
+        "show",
+        shown.flatMap((each) => (gone.includes(each) ? renamed : each)),
+      );
     if (this.#part !== "junit") return;
     // The gateway would take a helper without tests for code that students may get.
     const helpers = files.filter((file) => isSource(file) && !/@\w*Test\b/.test(file.text));
