@@ -53,7 +53,7 @@ from cluster.limits import MIB
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
     | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "Seeds", "SharedJvm"}
-    | {"ScreenLoader"}
+    | {"Fields", "ScreenLoader"}
 )
 """Classes of the harness that become part of `java.base`."""
 

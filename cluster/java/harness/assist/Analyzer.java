@@ -97,7 +97,7 @@ public final class Analyzer {
         Roles.read(in);
         List<Source> sources = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
-            sources.add(new Source(Compiler.text(in), Compiler.text(in)));
+            sources.add(new Source(Fields.text(in), Fields.text(in)));
         }
         Configuration configuration = configure(new Key(options, file >= 0));
         Map<String, Object> result;

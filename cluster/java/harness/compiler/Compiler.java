@@ -133,7 +133,7 @@ public final class Compiler {
         Roles roles = Roles.read(in);
         List<String[]> texts = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
-            texts.add(new String[] {text(in), text(in)});
+            texts.add(new String[] {Fields.text(in), Fields.text(in)});
         }
         Support support;
         try {
@@ -239,16 +239,12 @@ public final class Compiler {
         }
     }
 
-    static String text(DataInputStream in) throws IOException {
-        byte[] bytes = new byte[in.readInt()];
-        in.readFully(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
-    }
-
-    private static void write(DataOutputStream out, String text) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        out.writeInt(bytes.length);
-        out.write(bytes);
+    static void write(DataOutputStream out, String... texts) throws IOException {
+        for (String text : texts) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
     }
 
     private static String cut(String text, int most) {

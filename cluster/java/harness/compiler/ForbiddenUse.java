@@ -36,9 +36,9 @@ record ForbiddenUse(Extent extent, int source, int line, String method, String n
         for (int count = in.readInt(); count > 0; count--) {
             List<ForbiddenUse> uses = new ArrayList<>();
             for (int left = in.readInt(); left > 0; left--) {
-                Extent extent = Extent.valueOf(Compiler.text(in));
+                Extent extent = Extent.valueOf(Fields.text(in));
                 uses.add(new ForbiddenUse(
-                        extent, in.readInt(), in.readInt(), Compiler.text(in), Compiler.text(in), Compiler.text(in)));
+                        extent, in.readInt(), in.readInt(), Fields.text(in), Fields.text(in), Fields.text(in)));
             }
             passes.add(uses);
         }

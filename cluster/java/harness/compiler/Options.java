@@ -2,7 +2,6 @@ package javacluster.internal;
 
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.JavaCompiler;
@@ -42,17 +41,7 @@ record Options(
     static Options read(DataInputStream in) throws IOException {
         return new Options(
                 in.readInt(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(),
-                names(in), names(in), names(in));
-    }
-
-    private static List<String> names(DataInputStream in) throws IOException {
-        List<String> names = new ArrayList<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            byte[] name = new byte[in.readInt()];
-            in.readFully(name);
-            names.add(new String(name, StandardCharsets.UTF_8));
-        }
-        return List.copyOf(names);
+                Fields.texts(in), Fields.texts(in), Fields.texts(in));
     }
 
     /** The compiler's flags; a warning that this one does not know is left out. */

@@ -34,17 +34,17 @@ record Roles(
                 readNames(in),
                 in.readBoolean(),
                 readNames(in),
-                Compiler.text(in),
+                Fields.text(in),
                 ForbiddenUse.readPasses(in),
                 UseSearch.read(in));
     }
 
     /** Returns null for a negative count. */
-    private static Set<String> readNames(DataInputStream in) throws IOException {
+    static Set<String> readNames(DataInputStream in) throws IOException {
         int count = in.readInt();
         Set<String> names = count < 0 ? null : new LinkedHashSet<>();
         for (; count > 0; count--) {
-            names.add(Compiler.text(in));
+            names.add(Fields.text(in));
         }
         return names;
     }

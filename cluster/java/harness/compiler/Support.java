@@ -57,8 +57,8 @@ final class Support {
     static Support read(DataInputStream in) throws IOException, Damaged {
         Support support = new Support();
         for (int count = in.readInt(); count > 0; count--) {
-            String name = Compiler.text(in);
-            String text = Compiler.text(in);
+            String name = Fields.text(in);
+            String text = Fields.text(in);
             for (String declared : FileName.classes(text)) {
                 if (support.indexes.putIfAbsent(text, support.sources.size()) == null) {
                     support.sources.add(new Source(name, text, false));
@@ -68,9 +68,8 @@ final class Support {
         }
         Damaged damaged = null;
         for (int count = in.readInt(); count > 0; count--) {
-            String name = Compiler.text(in);
-            byte[] bytes = new byte[in.readInt()];
-            in.readFully(bytes);
+            String name = Fields.text(in);
+            byte[] bytes = Fields.bytes(in);
             try {
                 support.add(name, bytes);
             } catch (Damaged first) {
@@ -81,9 +80,9 @@ final class Support {
             throw damaged;
         }
         for (int count = in.readInt(); count > 0; count--) {
-            String name = Compiler.text(in);
-            String key = Compiler.text(in);
-            JarIndex index = JarIndex.load(name, key, Compiler.text(in));
+            String name = Fields.text(in);
+            String key = Fields.text(in);
+            JarIndex index = JarIndex.load(name, key, Fields.text(in));
             support.jars.add(new DiskJar(name, index));
             for (String packageName : index.packages.keySet()) {
                 support.packages.putIfAbsent(packageName, List.of());

@@ -3,9 +3,7 @@ package javacluster.internal;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -20,15 +18,7 @@ record UseSearch(Set<String> apis, Set<String> provided, boolean checksNames) {
     static final UseSearch NONE = new UseSearch(Set.of(), Set.of(), false);
 
     static UseSearch read(DataInputStream in) throws IOException {
-        return new UseSearch(readNames(in), readNames(in), in.readBoolean());
-    }
-
-    private static Set<String> readNames(DataInputStream in) throws IOException {
-        Set<String> names = new LinkedHashSet<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            names.add(Compiler.text(in));
-        }
-        return names;
+        return new UseSearch(Roles.readNames(in), Roles.readNames(in), in.readBoolean());
     }
 
     /**
@@ -41,20 +31,12 @@ record UseSearch(Set<String> apis, Set<String> provided, boolean checksNames) {
         Collection<UseScanner.Use> uses = scanner == null ? List.of() : scanner.list();
         out.writeInt(uses.size());
         for (UseScanner.Use use : uses) {
-            write(out, use.api(), use.owner(), use.member(), use.file());
+            Compiler.write(out, use.api(), use.owner(), use.member(), use.file());
             out.writeInt(use.line());
         }
         out.writeInt(remarks.size());
         for (ApiNames.Remark remark : remarks) {
-            write(out, remark.api(), remark.kind(), remark.general());
-        }
-    }
-
-    private static void write(DataOutputStream out, String... texts) throws IOException {
-        for (String text : texts) {
-            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            out.writeInt(bytes.length);
-            out.write(bytes);
+            Compiler.write(out, remark.api(), remark.kind(), remark.general());
         }
     }
 }

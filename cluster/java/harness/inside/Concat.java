@@ -1,7 +1,6 @@
 package java.lang.invoke;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import javacluster.internal.Constants;
@@ -20,7 +19,6 @@ final class Concat {
     private static final String NAME = "java/lang/Joined";
     private static final String HELPER = "java/lang/StringConcatHelper";
     private static final String STRING = "Ljava/lang/String;";
-    private static final int RELEASE = 55;
     private static final int FLAGS = 0x11;  // public and final
     private static final int METHOD_FLAGS = 0x9;  // public and static
 
@@ -82,7 +80,8 @@ final class Concat {
             join(kinds, slots, elements, free);
         }
         code.write(ARETURN);
-        return file(type.toMethodDescriptorString(), free + 3);
+        int[] head = {FLAGS, constants.type(NAME), constants.type("java/lang/Object"), 0};
+        return constants.file(head, METHOD_FLAGS, "join", type.toMethodDescriptorString(), free + 3, code.toByteArray());
     }
 
     /** A constant and a reference, in either order. */
@@ -189,30 +188,5 @@ final class Concat {
         code.write(instruction);
         code.write(index >> 8);
         code.write(index);
-    }
-
-    /** The class file (JVMS 4) with one method. */
-    private byte[] file(String descriptor, int locals) throws IOException {
-        int own = constants.type(NAME);
-        int parent = constants.type("java/lang/Object");
-        int name = constants.text("join");
-        int kind = constants.text(descriptor);
-        int attribute = constants.text("Code");
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(0xcafebabe);
-        out.writeInt(RELEASE);
-        constants.writeTo(out);
-        for (int part : new int[] {FLAGS, own, parent, 0, 0, 1, METHOD_FLAGS, name, kind, 1, attribute}) {
-            out.writeShort(part);
-        }
-        out.writeInt(12 + code.size());
-        out.writeShort(6);
-        out.writeShort(locals);
-        out.writeInt(code.size());
-        code.writeTo(out);
-        out.writeInt(0);  // no handlers, no attributes
-        out.writeShort(0);
-        return bytes.toByteArray();
     }
 }

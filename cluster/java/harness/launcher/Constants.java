@@ -6,6 +6,8 @@ import java.io.IOException;
 
 /** A constant pool (JVMS 4.4) that is being written; an entry may be there twice. */
 public final class Constants {
+    private static final int RELEASE = 55;  // JDK 11, where nests began
+    private static final int STACK_MAX = 6;
     private static final int UTF8 = 1;
     private static final int LONG = 5;
     private static final int CLASS = 7;
@@ -61,8 +63,31 @@ public final class Constants {
         return ++count;
     }
 
-    public void writeTo(DataOutputStream target) throws IOException {
+    /**
+     * The class file (JVMS 4) with these constants and one method.
+     *
+     * @param head the flags, the class, its parent, and the number of its interfaces followed by these
+     */
+    public byte[] file(int[] head, int methodFlags, String name, String descriptor, int locals, byte[] code)
+            throws IOException {
+        int[] method = {0, 1, methodFlags, text(name), text(descriptor), 1, text("Code")};  // no field before it
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        DataOutputStream target = new DataOutputStream(file);
+        target.writeInt(0xcafebabe);
+        target.writeInt(RELEASE);
         target.writeShort(count + 1);
         bytes.writeTo(target);
+        for (int[] parts : new int[][] {head, method}) {
+            for (int part : parts) {
+                target.writeShort(part);
+            }
+        }
+        target.writeInt(12 + code.length);
+        target.writeShort(STACK_MAX);
+        target.writeShort(locals);
+        target.writeInt(code.length);
+        target.write(code);
+        target.write(new byte[6]);  // no handlers, and no attributes of the code or the class
+        return file.toByteArray();
     }
 }

@@ -8,7 +8,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -53,6 +52,7 @@ public final class Launcher {
         "javacluster.internal.Launcher$Task",
         "javacluster.internal.Link",
         "javacluster.internal.Constants",
+        "javacluster.internal.Fields",
         "javacluster.internal.HaltReport",
         "javacluster.internal.Host",
         "javacluster.internal.Seeds",
@@ -104,7 +104,7 @@ public final class Launcher {
             if (order == WARM_TESTS) {
                 tests.warmUp();
             } else if (order == WARM_JAR) {
-                Warmup.openJar(Task.text(new DataInputStream(control)));
+                Warmup.openJar(Fields.text(new DataInputStream(control)));
             } else {
                 Warmup.perform(step++);
             }
@@ -616,41 +616,41 @@ public final class Launcher {
             DataInputStream in = new DataInputStream(new java.io.BufferedInputStream(control, 65536));
             boolean returnsValue = in.readByte() == 'r';
             boolean assertions = in.readBoolean();
-            List<String> libraries = texts(in);
-            List<String> jars = texts(in);
-            List<String> properties = texts(in);
+            List<String> libraries = Fields.texts(in);
+            List<String> jars = Fields.texts(in);
+            List<String> properties = Fields.texts(in);
             long seed = in.readLong();
             int valueMax = in.readInt();
-            String mainClass = text(in);
+            String mainClass = Fields.text(in);
             String[] arguments = new String[in.readInt()];
             for (int i = 0; i < arguments.length; i++) {
-                arguments[i] = text(in);
+                arguments[i] = Fields.text(in);
             }
             for (int count = in.readInt(); count > 0; count--) {
-                String name = text(in);
+                String name = Fields.text(in);
                 if (classes != null) {
                     classes.add(name);
                 }
                 File file = new File(directory, name.startsWith("META-INF/") ? name : name.concat(".class"));
                 file.getParentFile().mkdirs();
                 try (FileOutputStream out = new FileOutputStream(file)) {
-                    out.write(bytes(in));
+                    out.write(Fields.bytes(in));
                 }
             }
             for (int count = in.readInt(); count > 0; count--) {
-                File file = new File(text(in));
+                File file = new File(Fields.text(in));
                 if (file.getParentFile() != null) {
                     file.getParentFile().mkdirs();
                 }
                 if (file.getName().equals(".javacluster-folder")) { // EMPTY_FOLDER in api/schemas.py
-                    bytes(in);
+                    Fields.bytes(in);
                     continue;
                 }
                 try (FileOutputStream out = new FileOutputStream(file)) {
-                    out.write(bytes(in));
+                    out.write(Fields.bytes(in));
                 }
             }
-            byte[] marker = bytes(in);
+            byte[] marker = Fields.bytes(in);
             if (marker.length > 0) {
                 Streams.multiplexError(marker);
             }
@@ -667,24 +667,6 @@ public final class Launcher {
 
         String command() {
             return arguments.length == 0 ? mainClass : mainClass.concat(" ").concat(String.join(" ", arguments));
-        }
-
-        static byte[] bytes(DataInputStream in) throws IOException {
-            byte[] bytes = new byte[in.readInt()];
-            in.readFully(bytes);
-            return bytes;
-        }
-
-        static List<String> texts(DataInputStream in) throws IOException {
-            List<String> texts = new ArrayList<>(0);
-            for (int count = in.readInt(); count > 0; count--) {
-                texts.add(text(in));
-            }
-            return texts;
-        }
-
-        static String text(DataInputStream in) throws IOException {
-            return new String(bytes(in), StandardCharsets.UTF_8);
         }
     }
 }

@@ -1,7 +1,6 @@
 package javacluster.internal;
 
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -24,7 +23,6 @@ final class Link {
     private static final String NAME = "Entry";
     private static final String ROLE = "java/util/function/Function";
     private static final String APPLY = "(Ljava/lang/Object;)Ljava/lang/Object;";
-    private static final int RELEASE = 55;  // JDK 11, where nests began
     private static final int PUBLIC = Modifier.PUBLIC;
     private static final int SUPER = 0x20;
 
@@ -169,45 +167,12 @@ final class Link {
                 ? new int[0]
                 : new int[] {NEW, callee >> 8, callee, DUP, INVOKESPECIAL, calleeMade >> 8, calleeMade};
         int[] call = {fixed ? INVOKESTATIC : INVOKEVIRTUAL, called >> 8, called};
-        byte[] apply = method(constants, "apply", APPLY, 2, new int[][] {object, given, call, tail});
-
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(0xcafebabe);
-        out.writeInt(RELEASE);
-        constants.writeTo(out);
-        for (int part : new int[] {PUBLIC | SUPER, own, parent, 1, role, 0, 1}) {
-            out.writeShort(part);
-        }
-        out.write(apply);
-        out.writeShort(0);
-        return bytes.toByteArray();
-    }
-
-    private static byte[] method(Constants constants, String name, String descriptor, int locals, int[][] code)
-            throws IOException {
-        int nameAt = constants.text(name);
-        int descriptorAt = constants.text(descriptor);
-        int attribute = constants.text("Code");
-        int length = 0;
-        for (int[] part : code) {
-            length += part.length;
-        }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        for (int part : new int[] {PUBLIC, nameAt, descriptorAt, 1, attribute}) {
-            out.writeShort(part);
-        }
-        out.writeInt(12 + length);
-        out.writeShort(2);
-        out.writeShort(locals);
-        out.writeInt(length);
-        for (int[] part : code) {
+        ByteArrayOutputStream code = new ByteArrayOutputStream();
+        for (int[] part : new int[][] {object, given, call, tail}) {
             for (int instruction : part) {
-                out.writeByte(instruction);
+                code.write(instruction);
             }
         }
-        out.writeInt(0);  // no handlers, no attributes
-        return bytes.toByteArray();
+        return constants.file(new int[] {PUBLIC | SUPER, own, parent, 1, role}, PUBLIC, "apply", APPLY, 2, code.toByteArray());
     }
 }

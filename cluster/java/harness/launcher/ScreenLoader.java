@@ -31,7 +31,7 @@ final class ScreenLoader extends ClassLoader {
         super(null);
         isLive = control.readBoolean();
         for (int count = control.readInt(); count > 0; count--) {
-            classFiles.put(Launcher.Task.text(control).replace('/', '.'), Launcher.Task.bytes(control));
+            classFiles.put(Fields.text(control).replace('/', '.'), Fields.bytes(control));
         }
         commands = control;
     }

@@ -79,14 +79,14 @@ final class SharedJvm extends ThreadGroup {
         assertions = in.readBoolean();
         outputMax = in.readInt();
         stackBytes = in.readInt();
-        mainClass = Launcher.Task.text(in);
-        List<String> properties = Launcher.Task.texts(in);
+        mainClass = Fields.text(in);
+        List<String> properties = Fields.texts(in);
         if (!properties.isEmpty()) {
             SystemProperties.apply(properties);
         }
         for (int count = in.readInt(); count > 0; count--) {
-            String name = Launcher.Task.text(in).replace('/', '.');
-            byte[] file = Redirects.apply(Launcher.Task.bytes(in));
+            String name = Fields.text(in).replace('/', '.');
+            byte[] file = Redirects.apply(Fields.bytes(in));
             classes.put(name, file);
             String constants = new String(file, StandardCharsets.ISO_8859_1);
             usesLauncher |= constants.contains("javacluster/internal/");
@@ -107,7 +107,7 @@ final class SharedJvm extends ThreadGroup {
             }
             Runtime runtime = Runtime.getRuntime();
             while (true) {
-                String[] arguments = Launcher.Task.texts(in).toArray(new String[0]);
+                String[] arguments = Fields.texts(in).toArray(new String[0]);
                 jvm.storeInput(in);
                 if (jvm.readsLines && !LineReader.discard()) {
                     refuse();

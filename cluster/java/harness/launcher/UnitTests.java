@@ -3,12 +3,10 @@ package javacluster.internal;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +62,7 @@ final class UnitTests {
     @SuppressWarnings("unchecked")
     UnitTests(byte[] order, String classPath) throws Throwable {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(order));
-        List<String> libraries = new ArrayList<>();
-        for (int count = in.readInt(); count > 0; count--) {
-            libraries.add(new String(readBytes(in), StandardCharsets.UTF_8));
-        }
+        List<String> libraries = Fields.texts(in);
         this.classPath = Libraries.classPath(libraries).concat(java.io.File.pathSeparator).concat(classPath);
         ClassLoader system = ClassLoader.getSystemClassLoader();
         if (!this.classPath.equals(System.setProperty("java.class.path", this.classPath))) {
@@ -75,19 +70,12 @@ final class UnitTests {
         }
         Map<String, byte[]> classes = new HashMap<>();
         for (int count = in.readInt(); count > 0; count--) {
-            String name = new String(readBytes(in), StandardCharsets.UTF_8).replace('/', '.');
-            classes.put(name, readBytes(in));
+            classes.put(Fields.text(in).replace('/', '.'), Fields.bytes(in));
         }
         LineReader.install();
         Class<?> type = new DriverLoader(system, classes).loadClass(DRIVER);
         Object instance = type.getConstructor(Supplier.class).newInstance(new DefaultZone());
         driver = (BiConsumer<String[], Consumer<byte[]>>) instance;
-    }
-
-    private static byte[] readBytes(DataInputStream in) throws IOException {
-        byte[] bytes = new byte[in.readInt()];
-        in.readFully(bytes);
-        return bytes;
     }
 
     /** Whether the driver's arguments ask for protected tests. */
