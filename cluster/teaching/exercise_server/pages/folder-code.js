@@ -1,4 +1,8 @@
-// One part of a folder in the playground's workspace, such as the solution.
+// The code editor in the teacher's form for an exercise. The draft holds all files of the exercise's folder,
+// each in one part, such as the solution, the starter code or the JUnit tests.
+//
+// The playground's `Workspace` shows copies of one part's files at a time. Only an edit writes them back to the
+// draft, because the workspace renames files after their classes, and viewing a part must not change it.
 
 import { button, el } from "./dom.js";
 import { baseName, isSource, isVisible, templateFor } from "./project.js";
@@ -38,7 +42,6 @@ export class FolderCode {
   #part = "other";
   /** The workspace names files from this folder on, and so creates new ones in it. */
   #folder = "";
-  /** The workspace has copies, which it renames after their classes. Only an edit writes them back. */
   #isEdited = false;
   #isLoading = false;
   #empty = el("div", { class: "nothing" });
@@ -128,6 +131,7 @@ export class FolderCode {
       .flatMap((part) => this.#draft.list(part))
       .filter((file) => isSource(file) && !names.has(baseName(file.name)) && names.add(baseName(file.name)))
       .map(({ name, text }) => ({ name: `context/${name}`, text }));
+    // The editor's compiler gets no jars. These empty files turn it off, or it would report missing classes.
     const jars = this.#draft.state.files.filter(({ name }) => /(?<!-wrapper)\.jar$/.test(name));
     const markers = jars.map(({ name }) => ({ name: `context/${name}`, text: "" }));
     return [...context, ...taken, ...markers].map((file) => ({ ...file, access: "hidden" }));
@@ -150,7 +154,8 @@ export class FolderCode {
       const locate = (file) => ({ ...file, name: this.#folder + file.name });
       this.#draft.setDeleted(this.#part, workspace.project.deleted?.map(locate) ?? []);
       this.#replace(files.map(locate));
-      // Inside another folder, `solution` would mean nothing.
+      // Renaming a starter file to `solution/...` moves it into the solution. Below the starter code's folder,
+      // that name would leave it a file that students get.
       const renamed = this.#part === "starter" && files.find(({ name }) => name.startsWith("solution/"));
       if (!renamed) return;
       const move = () =>
