@@ -9,12 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from twisted.internet.defer import CancelledError, Deferred, succeed
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.java.compile.compiler import Compiler, CompilerSnapshot
 from cluster.java.compile.compiler_process import Compiled, NoResponse
 from cluster.java.snapshot import NOTHING, total
+from cluster.timer import Timer
 from cluster.wire.jobs import Options, Source
 
 REST_AFTER_S = 3600.0
@@ -35,7 +36,7 @@ class LazyCompiler:
         self._compiler: Compiler | None = None
         self._working: set[Deferred[Compiled]] = set()
         self._given_up: set[Deferred[Compiled]] = set()
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self._ending: Deferred[None] = succeed(None)
         self._before = NOTHING
         self._is_waking = False
@@ -63,7 +64,7 @@ class LazyCompiler:
         tenant: str = "",
     ) -> Deferred[Compiled]:
         """Compile like `Compiler.compile`; a compiler that must be started first takes some seconds."""
-        self._stop_timer()
+        self._timer.cancel()
         compiler = self._compiler or self._start()
         if self._compiler is None:
             return succeed(NoResponse.UNAVAILABLE)
@@ -83,16 +84,10 @@ class LazyCompiler:
     def _settled(self, result: Compiled | Failure, work: Deferred[Compiled]) -> Compiled | Failure:
         self._working.discard(work)
         if not self._working and self._compiler is not None:
-            self._stop_timer()
-            self._timer = self._clock.callLater(REST_AFTER_S, self.rest)
+            self._timer.set(REST_AFTER_S, self.rest)
         if work in self._given_up and isinstance(result, Failure) and result.check(CancelledError):
             return NoResponse.UNAVAILABLE
         return result
-
-    def _stop_timer(self) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None
 
     def _give_up(self) -> None:
         """Fail all requests with `UNAVAILABLE`, so that other workers take them: no compiler starts now."""
@@ -105,7 +100,7 @@ class LazyCompiler:
 
     def rest(self) -> Deferred[None]:
         """Stop the compiler until the next request; fires when none of its processes is left."""
-        self._stop_timer()
+        self._timer.cancel()
         compiler = self._compiler
         self._compiler = None
         if compiler is not None:

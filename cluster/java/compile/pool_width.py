@@ -7,7 +7,9 @@ from collections.abc import Callable
 
 import attrs
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
+
+from cluster.timer import Timer
 
 SLOTS_PER_PROCESS = 2
 """Compiling takes less than half of an ordinary job's CPU time."""
@@ -48,7 +50,7 @@ class PoolWidth:
         self._clock = clock
         self._budget = budget
         self._process_bytes = process_bytes
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self._recorded_at = clock.seconds()
         self._waited_s = 0.0
         self._waiting = self._busy = self._peak = 0
@@ -87,7 +89,6 @@ class PoolWidth:
         self.value = value
         self._waited_s = 0.0
         self._peak = self._busy
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
         if value > 1:
-            self._timer = self._clock.callLater(SHRINK_AFTER_S, self._shrink)
+            self._timer.set(SHRINK_AFTER_S, self._shrink)

@@ -11,7 +11,7 @@ import secrets
 from collections.abc import Callable
 from pathlib import Path
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
@@ -21,6 +21,7 @@ from cluster.host_resources import SHARED_CPUS
 from cluster.java.execution.host_counts import ROWS, Count, HostCounts
 from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.one_shot import WATCH_S
+from cluster.timer import Timer
 from cluster.wire.jobs import HostFault, JobResult
 
 WAIT_SHARE = 1 / 3
@@ -82,7 +83,7 @@ class SharedCpus:
         self._runs: set[JobRun] = set()
         self._last_repeats: set[JobRun] = set()
         self._waiting_repeats: set[JobRun] = set()
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
 
     async def enter(self, work: JobRun, lost_s: float = 0.0) -> None:
         """Add a run as soon as it would crowd no repeat, or the repeat itself would not be crowded.
@@ -113,17 +114,16 @@ class SharedCpus:
         self._runs.add(work)
         self._publish()
         self._mark_crowded_runs()
-        if self._timer is None:
-            self._timer = self._clock.callLater(WATCH_S, self._sample)
+        if not self._timer.is_set:
+            self._timer.set(WATCH_S, self._sample)
 
     def remove(self, work: JobRun) -> None:
         """Forget a run that has ended, or released its slot."""
         self._runs.discard(work)
         self._last_repeats.discard(work)
         self._publish()
-        if not self._runs and self._timer is not None:
+        if not self._runs:
             self._timer.cancel()
-            self._timer = None
 
     def _has_room(self, work: JobRun) -> bool:
         if self._counts is None or work.dialogue is not None:
@@ -136,7 +136,7 @@ class SharedCpus:
         return self._sum(Count.RUNS) + waiting < self._cpus
 
     def _sample(self) -> None:
-        self._timer = self._clock.callLater(WATCH_S, self._sample)
+        self._timer.set(WATCH_S, self._sample)
         for work in self._mark_crowded_runs():
             self._report(RunDelayed(work.job_id, WATCH_S))
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.events import QuantumEnded, RunDelayed, RunsOversized, YieldOffered
 from cluster.java.execution.job_run import JobRun
 from cluster.java.vm.flags import resident_limit
 from cluster.java.vm.one_shot import WATCH_S
 from cluster.limits import MIB, Limits
+from cluster.timer import Timer
 
 SlotEvent = QuantumEnded | RunDelayed | RunsOversized | YieldOffered
 
@@ -50,7 +51,7 @@ class SlotMonitor:
         self._long: set[str] = set()
         self._turns: dict[str, Deferred[None]] = {}
         self._yielded_bytes = 0
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
 
     def add(self, job: str, work: JobRun) -> None:
         """Give a job that has got a slot a new quantum."""
@@ -61,16 +62,15 @@ class SlotMonitor:
         if len(self._jobs) > self._slots:
             for neighbour in self._jobs.values():
                 neighbour.budget.is_crowded = True
-        if self._timer is None:
-            self._timer = self._clock.callLater(WATCH_S, self._sample)
+        if not self._timer.is_set:
+            self._timer.set(WATCH_S, self._sample)
 
     def remove(self, job: str) -> None:
         """Forget a job that has ended, or released its slot."""
         self._jobs.pop(job, None)
         self._long.discard(job)
-        if not self._jobs and self._timer is not None:
+        if not self._jobs:
             self._timer.cancel()
-            self._timer = None
 
     async def yield_slot(self, job: str, size: int) -> None:
         """Offer a job's slot to other jobs, and wait for `resume`, if there is room for its `size` bytes."""
@@ -93,7 +93,7 @@ class SlotMonitor:
             turn.callback(None)
 
     def _sample(self) -> None:
-        self._timer = self._clock.callLater(WATCH_S, self._sample)
+        self._timer.set(WATCH_S, self._sample)
         for job, work in tuple(self._jobs.items()):
             if job in self._long or self._jobs.get(job) is not work:
                 continue
