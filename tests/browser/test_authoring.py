@@ -529,6 +529,19 @@ def test_a_data_file_of_the_folder_is_given_to_students_and_taken_back(browser, 
     assert "Ready to publish" in page.check()
 
 
+def test_check_offers_a_class_of_the_starter_code_that_students_do_not_get(browser, url, tmp_path):
+    page = open_zip(browser, url, tmp_path, read_template("junit"))
+    page.select("Starter code")
+    page.click("New file")
+    page.press("Helper", Keys.ENTER)
+    page.wait_for("[role=tab][aria-selected=true]", "Helper.java")
+    assert ("Ready to publish" in page.check(), "Helper" in page.text("#public-files")) == (True, False)
+    page.wait_for("#notice", "Students do not get Helper.java of")
+    page.click("Give to students")
+    assert ("Ready to publish" in page.check(), "Helper" in page.text("#public-files")) == (True, True)
+    assert (page.text("#notice"), page.get("#give-file input").is_displayed()) == ("", True)
+
+
 def test_a_deleted_file_outlasts_a_reload_and_a_new_title_outlasts_broken_yaml(browser, url, tmp_path):
     files = read_template("output") | {"notes.txt": b"mine"}
     page = open_zip(browser, url, tmp_path, files)

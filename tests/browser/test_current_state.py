@@ -200,6 +200,9 @@ def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, u
         tab.wait_for(".state", "No access")
         browser.get(f"{url}teach#{links[1].credential}")
         View(browser).wait_for("#expiry", "Link of Ivo")
+        tab.get("#rates")
+        tab.script(f"window.fetch = async () => new Response('{{}}', {{status: 401}}); {RETURN_TO_TAB}")
+        View(browser).wait_for("#expiry", "Link not valid any more")
 
     page.click("Copy…")
     page.fill(name=f"After {group.name}", days="365")

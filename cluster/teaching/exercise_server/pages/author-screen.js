@@ -16,7 +16,7 @@ import { publishFirstVersion, publishNextVersion, showLinks } from "./publicatio
 import { GatewayError } from "./requests.js";
 import { drawStatement } from "./statement.js";
 import { escapePattern, findEmptyCall, listRows, matches, setNames, TestRows } from "./test-rows.js";
-import { count } from "./text.js";
+import { count, listNames } from "./text.js";
 
 /** @typedef {import("./folder-draft.js").Part | "points"} Tab */
 /** The last check. `edits` is the draft's count when it was sent.
@@ -267,8 +267,8 @@ export class AuthorScreen {
     const patterns = this.#draft
       .listNames("show")
       .filter((each) => names.some((name) => matches(each, name)));
-    this.#givenField.hidden =
-      this.#view.tab !== "other" || ["", this.#draft.state.settingsFile].includes(path);
+    const isOffered = this.#view.tab === "other" || (this.#view.tab === "starter" && patterns.length > 0);
+    this.#givenField.hidden = !isOffered || ["", this.#draft.state.settingsFile].includes(path);
     this.#isGiven.checked = patterns.length > 0;
     this.#isGiven.disabled = patterns.some((each) => each !== escapePattern(path));
     this.#givenField.title = this.#isGiven.disabled ? `assignment.yml has show: ${patterns.join(", ")}` : "";
@@ -438,12 +438,27 @@ export class AuthorScreen {
     const [edits, origin] = [draft.edits, draft.state.origin];
     const result = await this.#publisher.check(replaced);
     const { report } = result;
+    this.#offerWithheld(report);
     if (origin && !draft.state.origin)
       this.#notice.show(`${origin.name} was deleted. Publish makes a new exercise.`);
     this.#update({ tests: report.tests });
     const summary = `Ready to publish: ${summarizeReport(report)}. ${mentionWarnings(report)}`;
     this.#showCheck({ kind: "passed", result, edits }, summary);
     this.#adoptRoles(report.roles);
+  }
+
+  /** Students do not get a class of the starter code that neither the solution nor the other starter code has.
+   * @param {CheckReport} report */
+  #offerWithheld({ files }) {
+    const given = new Set(files.map(({ name }) => baseName(name)));
+    const paths = this.#draft
+      .list("starter")
+      .filter(isSource)
+      .map(({ name }) => name)
+      .filter((path) => !given.has(baseName(path)));
+    const text = `Students do not get ${listNames(paths.map(baseName))} of the starter code.`;
+    if (paths.length)
+      this.#notice.show(text, { action: ["Give to students", () => this.#give(paths, true)] });
   }
 
   /** A folder that was no assignment at first gets its roles now.

@@ -30,6 +30,7 @@ export const hasStatus = (error, status) => error instanceof GatewayError && err
 /** @type {(error: unknown, path: string) => boolean} */
 export const concernsField = (error, path) => error instanceof GatewayError && error.path === path;
 
+/** Dispatches `refused` if the credential or token is not valid. */
 export class ExerciseGateway extends Gateway {
   /** Without the credential of a link, it uses the token of this browser tab. */
   constructor(credential = "") {
@@ -54,6 +55,7 @@ export class ExerciseGateway extends Gateway {
   async send(path, options, timeout = this.timeout) {
     const signal = AbortSignal.timeout(1000 * timeout);
     const response = await this.fetch(path, { ...options, signal }).catch(() => null);
+    if (response?.status === 401) this.dispatchEvent(new Event("refused"));
     if (!response?.ok)
       throw new GatewayError(response ? await problemOf(response) : UNREACHABLE, response?.headers);
     return response;

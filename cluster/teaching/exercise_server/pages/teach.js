@@ -201,6 +201,7 @@ async function openLink(credential) {
   const view = await gateway.call("GET", "v1/teacher");
   $("expiry").textContent =
     `Link${view.name ? ` of ${view.name}` : ""} valid until ${formatDate(view.expires, false)}`;
+  gateway.addEventListener("refused", () => $("expiry").replaceChildren("Link not valid any more"));
   $("quota").replaceChildren(...(view.warnings ?? []).flatMap((text) => drawText(`${text}. `)));
   new Router(gateway, view);
 }
