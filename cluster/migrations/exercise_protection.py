@@ -1,26 +1,56 @@
-"""Gives today's protection to a version that was stored with `protected` alone. No solution is stored."""
+"""Gives today's protection to a version of an earlier release. No solution is stored."""
 
 from __future__ import annotations
 
 import attrs
 from msgspec.structs import replace
 
+from cluster.api.protection import GUARDED
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
-from cluster.teaching.scoring.points.protection import list_students_classes
+from cluster.teaching.scoring.points.java_names import strip_package
+from cluster.teaching.scoring.points.protection import guard_classes, list_students_classes
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.trusted_classes import infer_trusted, may_have_answers, may_open_tests
+from cluster.teaching.scoring.points.trusted_classes import (
+    infer_trusted,
+    list_guarded,
+    may_have_answers,
+    may_open_tests,
+)
 from cluster.teaching.scoring.tasks.visible_part import NEEDED, find_shown
+
+_UNGUARDED = "a submission can call or change the members of "
 
 
 def protect_stored(rubric: Rubric) -> Rubric:
     """Return the rubric with today's protection, and with a note if its stored files do not suffice."""
+    if not rubric.policy.is_protected or not rubric.assignment.tests:
+        return rubric
+    if rubric.assignment.settings.strict:
+        # Today's `publish` may have made this version, and has then guarded all that the starter code shows.
+        return _guard(rubric, "")
+    rubric = _make_strict(rubric)
+    known = ", ".join(map(strip_package, rubric.assignment.settings.trusted))
+    return _guard(rubric, f"class Solution implements {known} {{ }}" if known else "")
+
+
+def _guard(rubric: Rubric, stand_in: str) -> Rubric:
+    """Guard the classes, or add a note if only a run of the solution shows which members must stay open."""
+    guarded = list_guarded(rubric.assignment, [stand_in] if rubric.is_from_solution else ())
+    missing = [name for name in guarded if name + GUARDED not in rubric.policy.allowed]
+    if not missing or any(str(each).startswith(_UNGUARDED) for each in rubric.warnings):
+        return rubric
+    if not rubric.is_from_solution:
+        return attrs.evolve(rubric, policy=guard_classes(rubric.policy, missing))
+    note = f"{_UNGUARDED}{abbreviate(missing)}, on which the tests may rely: publish again"
+    return attrs.evolve(rubric, warnings=(*rubric.warnings, note))
+
+
+def _make_strict(rubric: Rubric) -> Rubric:
     assignment = rubric.assignment
     policy = rubric.policy
-    if assignment.settings.strict or not policy.is_protected or not assignment.tests:
-        return rubric
     shown = find_shown(assignment)
     # The solution may have used any class that students see, so all of them stay trusted.
     known = replace(assignment.settings, trusted=tuple(list_classes(source.text for source in shown)))

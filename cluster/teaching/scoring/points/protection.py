@@ -168,7 +168,7 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     imports = (name for source in assignment.sources for name in sorted(find_imports(source.text)))
     policy = allow_apis(policy, filter(is_harmless, imports))
     if is_strict:
-        policy = _allow(policy, [name + GUARDED for name in list_guarded(assignment, solution)])
+        policy = guard_classes(policy, list_guarded(assignment, solution))
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = assignment.list_types(Role.TEST)
@@ -200,6 +200,11 @@ def list_students_classes(assignment: Assignment, solution: Collection[str]) -> 
 def allow_apis(policy: Policy, apis: Iterable[str]) -> Policy:
     """Return a policy whose protected tests also allow each of these APIs as a whole."""
     return _allow(policy, widen(api for api in apis if not is_covered(api, policy.allowed)))
+
+
+def guard_classes(policy: Policy, names: Iterable[str]) -> Policy:
+    """Return a policy whose protected tests also guard these classes."""
+    return _allow(policy, [name + GUARDED for name in names])
 
 
 def _allow(policy: Policy, added: Sequence[str]) -> Policy:

@@ -188,6 +188,31 @@ def test_stored_version_trusts_the_classes_that_students_see(tmp_path, shown, tr
     assert (protect_stored(rubric), protect_stored(unprotected)) == (rubric, unprotected)
 
 
+@pytest.mark.parametrize("strict", [False, True])
+@pytest.mark.parametrize(
+    ("had_solution", "allowed", "notes"), [(False, ("OpReference.class",), 0), (True, (), 1)]
+)
+def test_stored_version_gets_its_guard_or_a_note(tmp_path, strict, had_solution, allowed, notes):
+    files = {
+        "Op.java": "interface Op { }",
+        "CalcTest.java": TEST + " class OpReference implements Op { }",
+    }
+    assignment = read(tmp_path, files, "trusted: [Op]", ())
+    assignment = attrs.evolve(assignment, settings=replace(assignment.settings, strict=strict))
+    stored = Rubric(assignment, (), policy=Policy(True), is_from_solution=had_solution)
+    rubric = protect_stored(stored)
+    assert (rubric.policy.allowed, len(rubric.warnings)) == (allowed, notes)
+    assert all("OpReference" in note for note in rubric.warnings)
+    assert protect_stored(rubric) is rubric
+
+
+def test_stored_version_has_a_note_about_each_class_that_its_solution_may_have_resembled(tmp_path):
+    files = {"Op.java": "interface Op { }", "CalcTest.java": TEST + " class Other implements Op { }"}
+    assignment = read(tmp_path, files, shown=("Op.java",))
+    (note,) = protect_stored(Rubric(assignment, (), policy=Policy(True), is_from_solution=True)).warnings
+    assert "Other" in note
+
+
 @pytest.mark.parametrize(
     ("helper", "nested", "guarded"),
     [
