@@ -65,7 +65,7 @@ def is_covered(api: str, names: Collection[str]) -> bool:
 def explain(reason: Unverified) -> str:
     """Return the cause and the remedy, for the submission's author."""
     if reason.stubbed and reason.kind is UnverifiedKind.TEST_CLASS:
-        return f"calls or changes {reason.api}, which belongs to the tests: do without it"
+        return f"calls, changes or returns {reason.api}, which belongs to the tests: do without it"
     return _MESSAGES[reason.kind].format(
         api=reason.api, remedy=_REPLACEMENTS.get(reason.api, "do without it")
     )

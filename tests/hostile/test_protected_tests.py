@@ -736,6 +736,19 @@ def test_interning_a_computed_text_is_a_reason(java):
     assert [test.verdict for test in outcome.unit_tests] == ["not_run"]
 
 
+def test_protected_submission_may_use_sockets(java):
+    body = """try (var server = new java.net.ServerSocket(); var client = new java.net.Socket()) {
+        return server.isBound() || client.isConnected() ? 0 : 7; }"""
+    client = """class Client { String ask(java.net.ServerSocket server) throws IOException {
+        var socket = new java.net.Socket(java.net.InetAddress.getLoopbackAddress(), server.getLocalPort());
+        server.accept().getOutputStream().write(socket.getInputStream().read());
+        var request = java.net.http.HttpRequest.newBuilder().build();
+        return java.net.http.HttpClient.newHttpClient()
+            .sendAsync(request, java.net.http.HttpResponse.BodyHandlers.ofString()).join().body(); } }"""
+    outcome = submit(java, calc(body, client), suite(), protected=True)
+    assert (outcome.verdict, list_reasons(outcome)) == (Verdict.OK, [])
+
+
 def test_only_the_literal_name_of_a_jdbc_driver_may_be_loaded(java):
     body = """String text = "a".repeat(2); Class.forName("org.h2.Driver");
         Class.forName(text.isBlank() ? text : "org.h2.Driver");

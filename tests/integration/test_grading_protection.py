@@ -303,31 +303,35 @@ def list_points(grades):
 
 
 def test_submission_calls_only_those_methods_of_a_reference_that_the_solution_calls(grade):
-    def bag(body):
+    def bag(body, copy="this"):
         code = f"""public class Bag implements Numbers {{ Numbers all; Bag(Numbers all) {{ this.all = all; }}
             public int get(int at) {{ return all.get(at); }} public int sum() {{ {body} }}
-            static int apply(java.util.function.IntSupplier call) {{ return call.getAsInt(); }} }}"""
+            static int apply(java.util.function.IntSupplier call) {{ return call.getAsInt(); }}
+            static Numbers same(Numbers all) {{ return all; }} Numbers copy() {{ return {copy}; }} }}"""
         return {"Bag.java": code}
 
     test = """class BagTest { @Test void a() { Numbers pair = new Pair();
         assertEquals(pair.sum(), new Bag(pair).sum());
-        assertEquals(7, Bag.apply(pair::sum));
+        assertEquals(7, Bag.apply(pair::sum)); assertEquals(7, new Bag(pair).copy().sum());
         class Ones implements Numbers { public int get(int at) { return 1; } public int sum() { return 2; } }
         assertEquals(2, new Bag(new Ones()).sum()); } }"""
     task = {
         "BagTest.java": HEADER + test,
-        "Numbers.java": "interface Numbers { int get(int at); int sum(); }",
+        "Numbers.java": """interface Numbers { int get(int at); int sum();
+            default int first() { return get(0); } default int twice() { return 2 * sum(); } }""",
         "Pair.java": """class Pair implements Numbers { public int get(int at) { return 3 + at; }
             public int sum() { return get(0) + get(1); } }""",
         "solution/Bag.java": bag("return get(0) + get(1);")["Bag.java"],
     }
     students = {
-        "honest": bag("Numbers own = this; return own == all ? own.sum() : all.get(1) + all.get(0);"),
+        "honest": bag("Numbers own = this; return own == all ? own.sum() : same(all).get(1) + all.first();"),
         "calls": bag("return all.sum();"),
         "thread": bag("return java.util.concurrent.CompletableFuture.supplyAsync(all::sum).join();"),
+        "default": bag("return all.twice() / 2;"),
+        "returns": bag("return get(0) + get(1);", "all"),
     }
     grades = grade(task, **students)
-    assert list_points(grades) == {"honest": (1, 0), "calls": (None, 1), "thread": (None, 1)}
+    assert list_points(grades) == dict.fromkeys(students, (None, 1)) | {"honest": (1, 0)}
     (doubt,) = grades["calls"].doubts
     assert "Pair.sum (Bag.java:2)" in doubt.cause
     assert [each.settings for each in doubt.answers] == [
@@ -352,5 +356,36 @@ def test_submission_changes_only_those_static_fields_that_the_solution_changes(g
     task = {"CalcTest.java": HEADER + test, "Rates.java": rates}
     task["solution/Calc.java"] = calc("Rates.calls++; return n * n;")
     students = {name: {"Calc.java": calc(f"Rates.calls++; {each}")} for name, each in bodies.items()}
+    grades = grade(task, "on_forbidden: stub", **students)
+    assert list_points(grades) == dict.fromkeys(bodies, (0, 0)) | {"honest": (1, 0)}
+
+
+def test_submission_does_not_change_the_static_state_that_the_tests_change(grade):
+    test = """class CalcTest { @Test void a() throws Exception { Calc.square(0);
+        Rates.ALL.add(7); Late.sizes = new int[] {1 + Rates.RANDOM.nextInt(9)}; int got = Calc.square(7);
+        assertEquals(Rates.ALL.get(0) * Late.sizes[0], got);
+        Calc.square(-1); assertEquals(3, Rates.calls); } }"""
+    rates = """import java.util.*; class Rates { static int calls; static void count() { calls++; }
+        static final List<Integer> ALL = new ArrayList<>(); static final Random RANDOM = new Random(); }"""
+    bodies = {
+        "honest": "for (int each : Rates.ALL) n = each;",
+        "undoes": "if (n != 0) Rates.ALL.set(0, n > 0 ? 0 : 7);",
+        "overwrites": "if (n > 0) Late.sizes[0] = 0;",
+        "draws": "if (n == 0) Rates.RANDOM.nextInt();",
+        "resets": "Rates.calls = 3;",
+    }
+
+    def write(body):
+        return calc(
+            f"Rates.count(); {body} return Rates.ALL.isEmpty() ? 0 : Rates.ALL.get(0) * Late.sizes[0];"
+        )
+
+    task = {
+        "CalcTest.java": HEADER + test,
+        "Rates.java": rates,
+        "Late.java": "class Late { static int[] sizes; }",
+        "solution/Calc.java": write(""),
+    }
+    students = {name: {"Calc.java": write(each)} for name, each in bodies.items()}
     grades = grade(task, "on_forbidden: stub", **students)
     assert list_points(grades) == dict.fromkeys(bodies, (0, 0)) | {"honest": (1, 0)}

@@ -1,9 +1,10 @@
 """Fails the tests of a program that uses a guarded member of the tests' classes (`Guard.java`).
 
 `Name.class` among the allowed APIs guards a class, apart from those of its members that are allowed too. A
-program must not call the methods of a guarded helper, whose objects it may get from a test. It must not
-change the static fields of a guarded class that is trusted. Only code that the program can reach gets hooks,
-so the tests' own calls cost nothing in most runs.
+program must not call the methods of a guarded helper, whose objects it may get from a test, nor return such
+an object (`Name.this`). It must not change the static fields of a guarded class that is trusted.
+`Name.field.indirectly` allows only the changes by the teacher's code: the tests fill or assign the field, or
+a trusted method updates it, as it does with a counter.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from collections.abc import Iterable, Mapping
 from importlib import resources
 
 from cluster.api.protection import GUARDED, GUARDED_USES, is_covered
-from cluster.java.compile.bytecode import Hook, Instruction, Member, insert_hooks
+from cluster.java.compile.bytecode import DUP, Hook, Instruction, Member, insert_hooks
 from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.line_numbers import read_lines
 from cluster.java.compile.references import read_references
@@ -25,10 +26,15 @@ GUARD = Source(
     "Guard.java", resources.files("cluster.java").joinpath("harness/guard/Guard.java").read_text("utf-8")
 )
 
+_GUARD_CLASS = b"javacluster/stubs/Guard"
+_GIVE = Hook(Member(_GUARD_CLASS, b"give:(Ljava/lang/Object;)V"), DUP)
+_ARETURN = 0xB0
 _RETURN = 0xB1
+_GETSTATIC = 0xB2
 _PUTSTATIC = 0xB3
 _MAY_HAVE_PARTS = re.compile(rb"[^$]+:(?!Ljava/lang/String;)[L\[].*")
 """Matches a field whose value can change without an assignment, unless javac has added the field."""
+_INDIRECTLY = ".indirectly"
 _USE = re.compile(r"([\w.$]{1,255}) \(([^:\n]{1,255}):(\d{1,6})\)")
 
 
@@ -66,8 +72,9 @@ def _qualify(owner: bytes, signature: bytes = b"") -> str:
     return name.decode(errors="replace")
 
 
-def _call(method: bytes, member: str) -> Hook:
-    return Hook(Member(b"javacluster/stubs/Guard", method + b":(Ljava/lang/String;)V"), text=member.encode())
+def _call(method: bytes, member: str = "") -> Hook:
+    signature = method + (b":(Ljava/lang/String;)V" if member else b":()V")
+    return Hook(Member(_GUARD_CLASS, signature), text=member.encode())
 
 
 class _Planner:
@@ -79,11 +86,13 @@ class _Planner:
         self._of_tests = {name.encode() for name in of_tests}
         names = list_guarded(tests)
         guarded = {name for name in self._of_tests if is_covered(_qualify(name), names)}
-        self._shared = {name for name in guarded if is_covered(_qualify(name), tests.trusted)}
+        self._trusted = {name for name in self._of_tests if is_covered(_qualify(name), tests.trusted)}
+        self._shared = guarded & self._trusted
         self._helpers = {name for name in guarded - self._shared if _qualify(name).replace("$", ".") in names}
         self._calls = {
             each for name, user in self._read.items() if name not in self._of_tests for each in user.members
         }
+        self._trusted_calls = {each for name in self._trusted for each in self._read[name].members}
         # Methods by their names alone, since a call may reach each method that overrides its target.
         callees: dict[str, set[str]] = defaultdict(set)
         for name in self._of_tests if self._shared else ():
@@ -94,39 +103,84 @@ class _Planner:
         called.update(*(self._read[name].virtual for name in self._shared))  # the JDK may call these
         roots = (_qualify(each.partition(b":")[0]) for each in called)
         self._reached = set(find_closure(roots, callees.__getitem__))
+        self._watches = {name: self._list_watches(name) for name in self._shared}
+        self._has_turns = any(self._watches.values())
+        types = (
+            each for name in self._helpers for each in (*self._list_ancestors(name), b"java/lang/Object")
+        )
+        self._results = tuple(b")L%b;" % each for each in types)
+        self._updated: set[tuple[bytes, bytes, str]] = set()
 
     def edit(self, name: bytes, data: bytes) -> bytes:
         """Return a class with its hooks."""
-        if name not in self._helpers | self._shared and not any(
-            self._find_field(Member(*each)) for each in self._read[name].members
-        ):
+        is_watched = name not in self._of_tests and (self._has_turns or self._helpers)
+        is_concerned = is_watched or name in self._helpers | self._shared
+        if not is_concerned and not any(self._is_shared(owner) for owner, _ in self._read[name].members):
             return data
         return run_steps(insert_hooks(data, lambda _: None, at_code=lambda at: self._choose(name, at)))
 
     def _choose(self, name: bytes, at: Instruction) -> list[Hook]:
-        hooks = []
         method = at.method.partition(b":")[0].decode(errors="replace")
-        own = self._read[name]
-        if (
-            at.offset == 0
-            and name in self._helpers
-            and at.method in own.virtual
-            and self._is_called(name, at)
-        ):
-            hooks.append((b"enter", _qualify(name, at.method)))
+        is_of_program = name not in self._of_tests
+        hooks = []
+        # A collection that the tests fill calls `equals` and `hashCode`.
+        if self._has_turns and is_of_program and at.offset == 0 and method not in {"equals", "hashCode"}:
+            hooks.append(_call(b"startProgram"))
+        is_of_test = not is_of_program and name not in self._trusted
+        if self._has_turns and is_of_test and at.member and self._is_shared(at.member.owner):
+            hooks.append(_call(b"startTests"))
+        if at.opcode == _ARETURN and is_of_program and at.method.endswith(self._results):
+            hooks.append(_GIVE)
+        if at.opcode == _RETURN and method == "<clinit>":
+            hooks += self._watches.get(name, {}).values()
+        if at.offset == 0 and name in self._helpers:
+            if method == "<init>":
+                hooks += self._guard(b"create", _qualify(name, b"this"))
+                if trusted := " ".join(_qualify(each) for each in sorted(self._trusted) if b"$" not in each):
+                    hooks.append(_call(b"trust", trusted))
+            elif at.method in self._read[name].virtual and self._is_called(name, at):
+                hooks += self._guard(b"enter", _qualify(name, at.method))
+        if at.member and (field := self._find_field(at.member)):
+            if at.opcode == _GETSTATIC and not is_of_program:
+                self._updated.add((name, at.method, field))
+            if at.opcode == _PUTSTATIC:
+                hooks += self._guard_assignment(name, at, field)
+        return hooks
+
+    def _guard_assignment(self, name: bytes, at: Instruction, field: str) -> list[Hook]:
+        method = at.method.partition(b":")[0].decode(errors="replace")
+        hooks = [
+            watches[field]
+            for owner, watches in self._watches.items()
+            if field in watches and b"<clinit>:()V" not in self._read[owner].static
+        ]
         # A constructor of the tests only counts or numbers its objects.
-        is_reached = name not in self._of_tests or (method in self._reached and not method.startswith("<"))
-        if at.opcode == _PUTSTATIC and at.member and is_reached and (field := self._find_field(at.member)):
-            hooks.append((b"assign", field))
-        if at.opcode == _RETURN and method == "<clinit>" and name in self._shared:
-            fields = filter(_MAY_HAVE_PARTS.fullmatch, sorted(own.static))
-            hooks += ((b"initialised", _qualify(name, field)) for field in fields)
-        return [_call(kind, member) for kind, member in hooks if not is_covered(member, self._allowed)]
+        if name not in self._of_tests or (method in self._reached and not method.startswith("<")):
+            hooks += self._guard(b"assign", field + _INDIRECTLY * ((name, at.method, field) in self._updated))
+        return hooks
+
+    def _guard(self, method: bytes, member: str) -> list[Hook]:
+        return [] if is_covered(member, self._allowed) else [_call(method, member)]
+
+    def _list_watches(self, name: bytes) -> dict[str, Hook]:
+        """Return the hook for each field of a class whose content the program must not change."""
+        fields = (_qualify(name, each) for each in self._read[name].static if _MAY_HAVE_PARTS.fullmatch(each))
+        return {
+            field: _call(
+                b"watchFilled" if is_covered(field + _INDIRECTLY, self._allowed) else b"watch", field
+            )
+            for field in sorted(fields)
+            if not is_covered(field, self._allowed)
+        }
+
+    def _is_shared(self, name: bytes) -> bool:
+        return not self._shared.isdisjoint(self._list_ancestors(name))
 
     def _is_called(self, name: bytes, at: Instruction) -> bool:
         """Whether the program may call a method of a helper. The JDK calls `toString` for it."""
         method = at.method.partition(b":")[0] + b":"
-        owners = {owner for owner, signature in self._calls if signature.startswith(method)}
+        calls = self._calls | self._trusted_calls
+        owners = {owner for owner, signature in calls if signature.startswith(method)}
         ancestors = {*self._list_ancestors(name), b"java/lang/Object"}
         # The types above a class of the JDK or a jar are not known here.
         is_foreign = len(ancestors - self._read.keys()) > 1 and not owners <= self._read.keys()

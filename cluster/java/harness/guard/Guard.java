@@ -1,5 +1,8 @@
 package javacluster.stubs;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Array;
@@ -12,31 +15,39 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Records the uses of the tests' guarded methods and static fields. {@code guards.py} inserts the calls.
  *
+ * <p>The tests and the program take turns, and a change of a field's content counts for the side whose turn ends.
+ *
  * <p>This class lies among the program's classes, where the allowlist keeps a submission from naming it.
  */
 public final class Guard {
-    /** Values of one field that are compared after each test. */
+    /** Values of one field that are compared after each turn. */
     private static final int VALUES_MAX = 100_000;
+
+    /** Cost of one test's comparisons, in values. The program gets no turn after that, so timed tests stay quick. */
+    private static final int WORK_MAX = 500_000;
 
     private static final StackWalker WALKER =
             StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
     private static final long SEED = new Random().nextLong();
     private static final Map<String, String> PLACES = new ConcurrentHashMap<>();
-    private static final Queue<Content> CONTENTS = new ConcurrentLinkedQueue<>();
+    private static final Map<String, Content> CONTENTS = new ConcurrentHashMap<>();
+    private static final Set<String> FILLED = ConcurrentHashMap.newKeySet();
+    private static final Set<String> REFERENCES = ConcurrentHashMap.newKeySet();
     private static volatile Set<String> ofTests;
+    private static volatile Set<String> trusted = Set.of();
+    private static boolean isTurnOfProgram;
+    private static int work;
 
-    private record Content(String member, String place, Object value, long hash) {}
+    private record Content(Field field, String place, long hash) {}
 
     private Guard() {}
 
@@ -45,9 +56,16 @@ public final class Guard {
         ofTests = Set.copyOf(classes);
     }
 
-    /** Begins a method of a reference class. */
+    /** Begins a method of a reference class. A trusted class acts for its caller. */
     public static void enter(String member) {
-        check(member, 1, frame -> true);
+        check(member, 1, frame -> !trusted.contains(frame.getDeclaringClass().getNestHost().getName()));
+    }
+
+    /** Begins a constructor of a reference class, with the names of the trusted classes between spaces. */
+    public static void trust(String names) {
+        if (trusted.isEmpty()) {
+            trusted = Set.of(names.split(" "));
+        }
     }
 
     /** Precedes the assignment of a field. A class's initialisation is not the work of the code that causes it. */
@@ -55,26 +73,76 @@ public final class Guard {
         check(member, 0, frame -> !isOfTests(frame.getDeclaringClass()) || frame.getMethodName().equals("<clinit>"));
     }
 
-    /** Ends the initialiser of a class with this field. */
-    public static void initialised(String member) throws ReflectiveOperationException {
-        StackFrame frame = WALKER.walk(all -> select(all).findFirst()).orElseThrow();
-        Field field = frame.getDeclaringClass().getDeclaredField(member.substring(member.lastIndexOf('.') + 1));
-        field.setAccessible(true);
-        Object value = field.get(null);
-        CONTENTS.add(new Content(member, locate(frame), value, hash(value)));
+    /** Begins a constructor of a reference class, whose objects the program must not return. */
+    public static void create(String member) {
+        REFERENCES.add(member.substring(0, member.lastIndexOf('.')));
+    }
+
+    /** Precedes the return of a value by the program. */
+    public static void give(Object value) {
+        if (value != null && REFERENCES.contains(value.getClass().getName())) {
+            StackFrame[] top = WALKER.walk(all -> select(all).filter(Guard::hasSource).limit(2).toArray(StackFrame[]::new));
+            if (top.length < 2 || isOfTests(top[1].getDeclaringClass())) {
+                PLACES.putIfAbsent(value.getClass().getName() + ".this", locate(top[0]));
+            }
+        }
+    }
+
+    /** Ends the initialiser of a class with this field, and precedes an assignment if the class has none. */
+    public static void watch(String member) throws ReflectiveOperationException, IOException {
+        if (!CONTENTS.containsKey(member)) {
+            int dot = member.lastIndexOf('.');
+            Field field = Class.forName(member.substring(0, dot)).getDeclaredField(member.substring(dot + 1));
+            field.setAccessible(true);
+            String place = locate(WALKER.walk(all -> select(all).findFirst()).orElseThrow());
+            CONTENTS.put(member, new Content(field, place, hash(field.get(null))));
+        }
+    }
+
+    /** Replaces {@link #watch} for a field whose content may change in the tests' turn. */
+    public static void watchFilled(String member) throws ReflectiveOperationException, IOException {
+        FILLED.add(member);
+        watch(member);
+    }
+
+    /** Begins a method of the program. */
+    public static void startProgram() {
+        if (!isTurnOfProgram && work < WORK_MAX) {
+            isTurnOfProgram = true;
+            compare(false);
+        }
+    }
+
+    /** Precedes the tests' use of a class with guarded fields. */
+    public static void startTests() {
+        if (isTurnOfProgram) {
+            compare(true);
+            isTurnOfProgram = false;
+        }
+    }
+
+    private static void compare(boolean wasTurnOfProgram) {
+        CONTENTS.forEach((member, content) -> {
+            long hash;
+            try {
+                hash = hash(content.field.get(null));
+            } catch (ReflectiveOperationException | IOException | RuntimeException changing) {
+                hash = content.hash + 1;
+            }
+            if (hash != content.hash) {
+                CONTENTS.put(member, new Content(content.field, content.place, hash));
+                if (wasTurnOfProgram || !FILLED.contains(member)) {
+                    PLACES.putIfAbsent(wasTurnOfProgram ? member : member + ".indirectly", content.place);
+                }
+            }
+        });
     }
 
     /** Returns all uses so far, each as {@code member (file:line)}. */
     public static String listUses() {
-        for (Content content : CONTENTS) {
-            try {
-                if (!PLACES.containsKey(content.member) && hash(content.value) != content.hash) {
-                    PLACES.put(content.member, content.place);
-                }
-            } catch (ReflectiveOperationException | RuntimeException changing) {
-                PLACES.put(content.member, content.place);
-            }
-        }
+        compare(isTurnOfProgram);
+        isTurnOfProgram = false;
+        work = 0;
         return String.join(", ", PLACES.keySet().stream().sorted().map(name -> name + " (" + PLACES.get(name) + ")").toList());
     }
 
@@ -92,6 +160,10 @@ public final class Guard {
                 && frame.getDeclaringClass().getProtectionDomain() == Guard.class.getProtectionDomain());
     }
 
+    private static boolean hasSource(StackFrame frame) {
+        return !frame.getDeclaringClass().isHidden();
+    }
+
     private static boolean isOfTests(Class<?> type) {
         return ofTests.contains(type.getNestHost().getName());
     }
@@ -102,7 +174,7 @@ public final class Guard {
     }
 
     /** Hashes what is reachable through arrays, the JDK's collections and the tests' objects. */
-    private static long hash(Object root) throws ReflectiveOperationException {
+    private static long hash(Object root) throws ReflectiveOperationException, IOException {
         List<Object> values = new ArrayList<>(Collections.singleton(root));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         long hash = SEED;
@@ -113,7 +185,13 @@ public final class Guard {
             long part = 0;
             if (isOfJdk && (value instanceof Number || value instanceof CharSequence || value instanceof Comparable)) {
                 part = value.toString().hashCode();
+            } else if (value != null && value.getClass() == Random.class) {  // only its serial form shows its state
+                ByteArrayOutputStream state = new ByteArrayOutputStream();
+                new ObjectOutputStream(state).writeObject(value);
+                part = Arrays.hashCode(state.toByteArray());
+                work += 100;
             } else if (value != null && value.getClass().isArray() && Array.getLength(value) > VALUES_MAX) {
+                work += VALUES_MAX;
                 part = value instanceof Object[] ? 0 : Arrays.deepHashCode(new Object[] {value});
             } else if (value != null && before < VALUES_MAX && seen.add(value)) {
                 addParts(value, isOfJdk, values);
@@ -121,6 +199,7 @@ public final class Guard {
             }
             hash = Long.rotateLeft((hash ^ part) * 0x9E3779B97F4A7C15L, 29);
         }
+        work += values.size() + 20;
         return hash;
     }
 
