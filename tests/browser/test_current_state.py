@@ -182,6 +182,16 @@ def test_a_comment_in_a_dialog_outlasts_back_and_is_guarded_against_a_reload(bro
     assert (edit("Ann Lee"), page.script(is_guarded)) == ("", False)
 
 
+def test_the_second_click_of_a_double_click_confirms_no_form(page):
+    script = """return import('/pages/forms.js').then(({showForm}) => {
+        let sent = 0;
+        showForm(document.body, {title: 'Erase?', content: [], action: 'Erase', send: async () => ++sent});
+        const erase = document.querySelector('dialog .primary');
+        const click = detail => erase.dispatchEvent(new MouseEvent('click', {detail, cancelable: true}));
+        return [2, 1].map(detail => (click(detail), sent)) })"""
+    assert page.script(script) == [0, 1]
+
+
 def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, url):
     group = Class.create(url, deadline=in_year(2098))
     links = [group.client.courses.open(group.course, name=name) for name in ("Eva", "Ivo")]

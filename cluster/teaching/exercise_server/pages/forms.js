@@ -186,6 +186,8 @@ export async function showForm(parent, { title, text, content, action, send }) {
   const progress = el("span", { class: "muted", role: "status" });
   const form = el("form");
   const actions = [el("button", { class: "primary" }, action)];
+  // The second click of a double click would confirm a question or a preview that the first has brought up.
+  actions[0].addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
   const { dialog, exit, closed } = openDialog(parent, {
     title,
     text,
