@@ -9,6 +9,7 @@ from cluster.api.protection import GUARDED
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.teaching.scoring.model.assignment import Role
+from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.java_names import strip_package
 from cluster.teaching.scoring.points.protection import guard_classes, list_students_classes
@@ -19,6 +20,7 @@ from cluster.teaching.scoring.points.trusted_classes import (
     may_have_answers,
     may_open_tests,
 )
+from cluster.teaching.scoring.tasks.jar_access import Jars, withhold_jars
 from cluster.teaching.scoring.tasks.visible_part import NEEDED, find_shown
 
 _UNGUARDED = "a submission can call or change the members of "
@@ -34,6 +36,27 @@ def protect_stored(rubric: Rubric) -> Rubric:
     rubric = _make_strict(rubric)
     known = ", ".join(map(strip_package, rubric.assignment.settings.trusted))
     return _guard(rubric, f"class Solution implements {known} {{ }}" if known else "")
+
+
+def withhold_stored_jars(rubric: Rubric) -> Rubric:
+    """Withhold the jars that the stored policy gives no submission, and note the tests' classes in others."""
+    assignment, policy = rubric.assignment, rubric.policy
+    if not (policy.is_protected and assignment.tests and assignment.jars) or assignment.test_jars:
+        return rubric
+    solution = [""] if rubric.is_from_solution else []
+    usable = {*policy.trusted, *policy.allowed}
+    found = withhold_jars(assignment, solution, usable)
+    # The policy has no trace of a jar that reflects, if the solution uses it only outside the unit tests.
+    jars = Jars(assignment.jars)
+    if reflecting := [jar for jar in found.test_jars if jars.reflects(jar)]:
+        usable.update(*map(jars.list_classes, reflecting))
+        found = withhold_jars(assignment, solution, usable)
+    causes = (f"{each.cause}: publish again" for each in list_doubts(found.warnings, assignment.settings))
+    notes = [each for each in causes if each not in rubric.warnings]
+    if not (found.test_jars or notes):
+        return rubric
+    assignment = attrs.evolve(assignment, test_jars=found.test_jars)
+    return attrs.evolve(rubric, assignment=assignment, warnings=(*rubric.warnings, *notes))
 
 
 def _guard(rubric: Rubric, stand_in: str) -> Rubric:

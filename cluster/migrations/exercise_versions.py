@@ -10,7 +10,7 @@ import msgspec
 
 from cluster.api.doubts import Answer, Doubt
 from cluster.formatting import abbreviate
-from cluster.migrations.exercise_protection import protect_stored
+from cluster.migrations.exercise_protection import protect_stored, withhold_stored_jars
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment
@@ -52,7 +52,7 @@ def _doubt_unchecked(rubric: Rubric) -> Rubric:
     return attrs.evolve(rubric, warnings=(*rubric.warnings, doubt))
 
 
-TODAYS_RULES = (protect_stored, restrict_stored_data, _doubt_unchecked)
+TODAYS_RULES = (protect_stored, withhold_stored_jars, restrict_stored_data, _doubt_unchecked)
 """Each leaves a version unchanged that today's `publish` has made."""
 
 

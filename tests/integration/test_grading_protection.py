@@ -10,6 +10,8 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.errors import ConfigError
+from cluster.teaching.scoring.published.trial import Trial
+from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
 from tests.support.grading_files import made
 
 HEADER = """import java.util.*; import org.junit.jupiter.api.*;
@@ -154,6 +156,20 @@ def test_an_assignment_trusts_the_jar_that_its_solution_uses(grade, jar):
     task = {"CalcTest.java": HEADER + TWO_TESTS, "solution/Calc.java": right, "lib/course.jar": jar}
     ann = grade(task, ann={"Calc.java": calc("return course.Check.times(n, n);")})["ann"]
     assert (ann.points, ann.remarks) == (2, "")
+
+
+def test_jar_that_only_unit_tests_use_reaches_neither_input_output_tests_nor_run(grade, jar):
+    def write(square):
+        main = f"public static void main(String[] a) {{ System.out.println({square}); }}"
+        return {"Calc.java": calc("return n * n;"), "Main.java": f"public class Main {{ {main} }}"}
+
+    test = HEADER + TWO_TESTS.replace("(4,", "(course.Check.times(2, 2),")
+    task = {"CalcTest.java": test, "lib/course.jar": jar, "tests/1.in": "", "tests/1.out": "9\n"}
+    task |= {f"solution/{name}": text for name, text in write("9").items()}
+    grades = grade(task, "on_forbidden: stub", honest=write("9"), asks=write("course.Check.times(3, 3)"))
+    assert list_points(grades) == {"honest": (3, 0), "asks": (2, 0)}
+    stored = encode_version(create_version(grades["honest"].rubric, 3, ""))
+    assert not Trial(decode_version(stored)).uploads
 
 
 @pytest.mark.lengthy

@@ -34,6 +34,7 @@ from cluster.teaching.scoring.points.trusted_classes import (
     may_open_tests,
 )
 from cluster.teaching.scoring.points.weak_tests import list_open_expectations
+from cluster.teaching.scoring.tasks.jar_access import withhold_jars
 from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
@@ -73,6 +74,8 @@ def protect(assignment: Assignment, survey: Survey) -> Assignment:
         trusted=tuple(sorted(trusted.union(stated.trusted))),
     )
     assignment = attrs.evolve(assignment, settings=settings)
+    allowed = () if isinstance(stated.protected, bool) else stated.protected
+    assignment = withhold_jars(assignment, solution, {*stated.trusted, *allowed})
     return assignment.with_warnings(*_doubt_classes(assignment, solution, stated.trusted, survey))
 
 

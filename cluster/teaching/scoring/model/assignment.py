@@ -262,6 +262,7 @@ class Assignment:
         correct: the version with which those tests must pass. Verification builds it from the solution.
         style: Checkstyle's jars and configurations, once they are prepared for a cluster.
         output_folders: the empty folders with which input/output tests start.
+        test_jars: the names of those of `jars` that neither input/output tests nor an exercise's Run get.
     """
 
     title: str
@@ -288,6 +289,7 @@ class Assignment:
     correct: ProvidedFiles | None = None
     style: Style | None = None
     output_folders: tuple[str, ...] = ()
+    test_jars: tuple[str, ...] = ()
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""

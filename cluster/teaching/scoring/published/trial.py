@@ -25,9 +25,9 @@ class Trial:
     def __init__(self, version: Version) -> None:
         assignment = version.rubric.assignment
         self.uploads: Uploads = {}
-        self.has_jars = bool(assignment.jars)
         self.grades_tests = bool(assignment.faulty)
         self._options = build_options(assignment, version.environment, self.uploads)
+        self.has_jars = bool(self._options.jars)
         self._display = choose_display(assignment.settings)
         tests = assignment.tests
         self._sources: dict[str, str] = {}

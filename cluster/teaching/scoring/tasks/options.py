@@ -16,11 +16,12 @@ from cluster.wire.windows import Display
 
 def build_options(assignment: Assignment, environment: Environment, uploads: Uploads) -> RunRequest:
     """Return the JDK, limits, libraries and jars of an assignment's programs; jars are added to `uploads`."""
+    jars = {name: data for name, data in assignment.jars.items() if name not in assignment.test_jars}
     return RunRequest(
         java=choose_java(environment),
         limits=LimitsAsked(**list_given(assignment.settings.limits)),
         libraries=assignment.settings.libraries,
-        jars={name: add_upload(data, uploads) for name, data in assignment.jars.items()} or UNSET,
+        jars={name: add_upload(data, uploads) for name, data in jars.items()} or UNSET,
     )
 
 

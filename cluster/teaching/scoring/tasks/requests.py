@@ -412,9 +412,9 @@ class Requests:
 
     def _build_unit_options(self) -> RunRequest:
         options = add_unit_options(self._common, self._environment)
-        junit = self._environment.unit.junit_jars
-        jars = {name: add_upload(data, self._uploads) for name, data in junit.items()}
-        return replace(options, jars={**(options.jars or {}), **jars} or UNSET)
+        contents = {**self._assignment.jars, **self._environment.unit.junit_jars}
+        jars = {name: add_upload(data, self._uploads) for name, data in contents.items()}
+        return replace(options, jars=jars or UNSET)
 
 
 def _fingerprint_classes(sources: Iterable[SourceFile]) -> dict[str, str]:

@@ -151,7 +151,8 @@ class Versions:
         # Tests capture the error output of the code that they check.
         self._allowed = (*(assignment.settings.faulty or FaultySettings()).allow, "java.lang.System.setErr")
         self._trusted = (*TRUSTED, *sorted(list_classes(texts)))
-        options = add_unit_options(build_options(assignment, environment, self._uploads), environment)
+        with_all_jars = attrs.evolve(assignment, test_jars=())  # these tests are protected
+        options = add_unit_options(build_options(with_all_jars, environment, self._uploads), environment)
         self._options = replace(options, limits=merge(LimitsAsked(cpu_s=CPU_S), options.limits))
 
     def build_tasks(self, suite: Suite, runs: Sequence[tuple[str, int]]) -> list[Task]:
