@@ -49,3 +49,46 @@ def test_submission_adds_no_file_to_a_listed_folder_or_a_secret_bundle(java):
     outcome = submit(java, files, tests, protected=True, secret_files=("due.properties",))
     assert list_verdicts(outcome) == {"TaxTest.a": "passed"}
     assert outcome.left_out == ("due_en.properties", "in/0.txt")
+
+
+def test_test_opens_no_secret_file_whose_path_the_submission_has_returned(java):
+    results = {
+        "path": ("Path", 'Path.of("in/../due.txt")', "Tax.path()"),
+        "text": ("String", '"due.txt"', "Path.of(Tax.text())"),
+        "url": ("java.net.URL", 'Tax.class.getResource("/due.txt")', "Path.of(Tax.url().toURI())"),
+        "list": ("List<File>", 'List.of(new File("due.txt"))', "Tax.list().get(0).toPath()"),
+        "map": ("Map<Integer, Path>", "Map.of(1, path())", "Tax.map().get(1)"),
+        "own": ("File", 'new File("a") { public Path toPath() { return path(); } }', "Tax.own().toPath()"),
+        "field": ("Tax", "new Tax()", "Tax.field().at"),
+        "inherited": ("Export", "new Tax()", "Tax.inherited().save()"),
+        "honest": ("Path", 'write(Path.of("out/due.txt"))', "Tax.honest()"),
+    }
+    imports = "import java.io.*; import java.nio.file.*; import java.util.*;"
+    methods = (f"static {kind} {name}() {{ return {code}; }}" for name, (kind, code, _) in results.items())
+    tax = f"""{imports} class Tax implements Export {{ {" ".join(methods)}
+        Path at = path(); public Path save() {{ return at; }}
+        static Path write(Path to) {{ new File("out").mkdir();
+            try {{ return Files.writeString(to, "14"); }} catch (IOException e) {{ return null; }} }} }}"""
+    checks = (
+        f"@Test void {name}() throws Exception {{ check({use}); }}" for name, (*_, use) in results.items()
+    )
+    test = f"""{JUNIT5} {imports} class TaxTest {{ {" ".join(checks)}
+        static void check(Path got) throws Exception {{
+            assertEquals(Files.readString(Path.of("due.txt")), Files.readString(got)); }} }}"""
+    tests = {"TaxTest.java": test, "Export.java": f"{imports} interface Export {{ Path save(); }}", **DATA}
+    outcome = submit(
+        java, {"Tax.java": tax}, tests, protected=True, trusted=("Export",), secret_files=("due.txt",)
+    )
+    verdicts = {name.removeprefix("TaxTest."): verdict for name, verdict in list_verdicts(outcome).items()}
+    assert verdicts == dict.fromkeys(results, "error") | {"honest": "passed"}, outcome.message
+    assert outcome.opened_files == ("due.txt",)
+
+
+def test_path_that_the_submission_has_returned_to_a_setup_serves_no_later_test(java):
+    test = f"""{JUNIT5} import java.nio.file.*; class TaxTest {{ static String at;
+        @BeforeAll static void save() {{ at = Tax.save(); }}
+        @Test void a() throws Exception {{ Files.readString(Path.of(at)); }}
+        @Test void b() throws Exception {{ a(); }} }}"""
+    files = {"Tax.java": 'class Tax { static String save() { return "due.txt"; } }'}
+    outcome = submit(java, files, {"TaxTest.java": test, **DATA}, protected=True, secret_files=("due.txt",))
+    assert list_verdicts(outcome) == {"TaxTest.a": "error", "TaxTest.b": "error"}

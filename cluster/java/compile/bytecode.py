@@ -73,12 +73,14 @@ class Hook:
             `POP` comes last instead, and drops the method's result.
         follows: whether the method is called after the instruction.
         text: a string that is passed to the method, unless it is empty.
+        gets_result: whether both `opcode` and the call come after the instruction.
     """
 
     method: Member
     opcode: int = NOP
     follows: bool = False
     text: bytes = b""
+    gets_result: bool = False
 
 
 @attrs.frozen
@@ -286,7 +288,9 @@ class _Editor:
             opcode, call = bytes([hook.opcode]), self._constants.encode_call(hook.method)
             if hook.text:
                 before += struct.pack(">BHB", _LDC_W, self._constants.add_string(hook.text), NOP)
-            if hook.follows:
+            if hook.gets_result:
+                after += opcode + call
+            elif hook.follows:
                 before += opcode
                 after += call
             else:

@@ -5,6 +5,8 @@ program must not call the methods of a guarded helper, whose objects it may get 
 an object (`Name.this`). It must not change the static fields of a guarded class that is trusted.
 `Name.field.indirectly` allows only the changes by the teacher's code: the tests fill or assign the field, or
 a trusted method updates it, as it does with a counter.
+
+With secret files, the guard also gets each object that a test takes from the program, since it may name one.
 """
 
 from __future__ import annotations
@@ -28,10 +30,14 @@ GUARD = Source(
 
 _GUARD_CLASS = b"javacluster/stubs/Guard"
 _GIVE = Hook(Member(_GUARD_CLASS, b"give:(Ljava/lang/Object;)V"), DUP)
+_RECEIVE = Hook(Member(_GUARD_CLASS, b"receive:(Ljava/lang/Object;)V"), DUP, gets_result=True)
+_HAS_OBJECT = re.compile(rb"[^:]+:(?:\(.*\))?[L\[].*")
+"""Matches a field with an object, and a method that returns one."""
 _ARETURN = 0xB0
 _RETURN = 0xB1
 _GETSTATIC = 0xB2
 _PUTSTATIC = 0xB3
+_PUTFIELD = 0xB5
 _MAY_HAVE_PARTS = re.compile(rb"[^$]+:(?!Ljava/lang/String;)[L\[].*")
 """Matches a field whose value can change without an assignment, unless javac has added the field."""
 _INDIRECTLY = ".indirectly"
@@ -44,14 +50,16 @@ def list_guarded(tests: UnitTests) -> list[str]:
 
 
 def insert_guards(
-    classes: Mapping[str, bytes], of_tests: Iterable[str], tests: UnitTests
+    classes: Mapping[str, bytes], of_tests: Iterable[str], tests: UnitTests, *, has_secrets: bool
 ) -> dict[str, bytes]:
     """Return the classes with the calls of `Guard`; blocks.
 
     Raises:
         ValueError: a class can't be read, or has no room for the calls.
     """
-    planner = _Planner({name.encode(): data for name, data in classes.items()}, of_tests, tests)
+    planner = _Planner(
+        {name.encode(): data for name, data in classes.items()}, of_tests, tests, has_secrets=has_secrets
+    )
     return {name: planner.edit(name.encode(), data) for name, data in classes.items()}
 
 
@@ -80,7 +88,9 @@ def _call(method: bytes, member: str = "") -> Hook:
 class _Planner:
     """Chooses the hooks for the classes of one job."""
 
-    def __init__(self, classes: Mapping[bytes, bytes], of_tests: Iterable[str], tests: UnitTests) -> None:
+    def __init__(
+        self, classes: Mapping[bytes, bytes], of_tests: Iterable[str], tests: UnitTests, *, has_secrets: bool
+    ) -> None:
         self._allowed = tests.allowed
         self._read = {name: run_steps(read_references(data)) for name, data in classes.items()}
         self._of_tests = {name.encode() for name in of_tests}
@@ -109,13 +119,17 @@ class _Planner:
             each for name in self._helpers for each in (*self._list_ancestors(name), b"java/lang/Object")
         )
         self._results = tuple(b")L%b;" % each for each in types)
+        program = self._read.keys() - self._of_tests if has_secrets else ()
+        self._givers = {each for name in program for each in self._list_ancestors(name) if each in self._read}
         self._updated: set[tuple[bytes, bytes, str]] = set()
 
     def edit(self, name: bytes, data: bytes) -> bytes:
         """Return a class with its hooks."""
         is_watched = name not in self._of_tests and (self._has_turns or self._helpers)
         is_concerned = is_watched or name in self._helpers | self._shared
-        if not is_concerned and not any(self._is_shared(owner) for owner, _ in self._read[name].members):
+        owners = {owner for owner, _ in self._read[name].members}
+        may_receive = name in self._of_tests and not self._givers.isdisjoint(owners)
+        if not (is_concerned or may_receive or any(map(self._is_shared, owners))):
             return data
         return run_steps(insert_hooks(data, lambda _: None, at_code=lambda at: self._choose(name, at)))
 
@@ -131,6 +145,8 @@ class _Planner:
             hooks.append(_call(b"startTests"))
         if at.opcode == _ARETURN and is_of_program and at.method.endswith(self._results):
             hooks.append(_GIVE)
+        if not is_of_program and self._is_from_program(at):
+            hooks.append(_RECEIVE)
         if at.opcode == _RETURN and method == "<clinit>":
             hooks += self._watches.get(name, {}).values()
         if at.offset == 0 and name in self._helpers:
@@ -172,6 +188,14 @@ class _Planner:
             for field in sorted(fields)
             if not is_covered(field, self._allowed)
         }
+
+    def _is_from_program(self, at: Instruction) -> bool:
+        """Whether an instruction gets an object from a member that the program has or may override."""
+        if not at.member or at.member.owner not in self._givers or at.opcode in {_PUTSTATIC, _PUTFIELD}:
+            return False
+        owner, signature = at.member.owner, at.member.signature
+        is_fixed = owner in self._of_tests and signature in self._read[owner].static
+        return not is_fixed and bool(_HAS_OBJECT.fullmatch(signature))
 
     def _is_shared(self, name: bytes) -> bool:
         return not self._shared.isdisjoint(self._list_ancestors(name))

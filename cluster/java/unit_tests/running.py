@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 
 import attrs
 import msgspec
@@ -69,7 +70,7 @@ async def perform(work: JobRun) -> JobResult:
     opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
-    if tests is not None and list_guarded(tests):
+    if tests is not None and (list_guarded(tests) or (tests.protected and placed.secret_files)):
         guarded = await _guard(work, placed, tests)
         if isinstance(guarded, JobResult):
             return msgspec.structs.replace(guarded, compilation=compilation)
@@ -91,8 +92,9 @@ async def _guard(work: JobRun, placed: Placed, tests: UnitTests) -> JobResult | 
     compiled = await work.compile([GUARD], Options(), DRIVER_S, shared=True)
     if isinstance(compiled, JobResult):
         return compiled
+    insert = partial(insert_guards, has_secrets=bool(placed.secret_files))
     try:
-        classes = await work.in_thread(insert_guards, placed.classes, placed.of_tests, tests)
+        classes = await work.in_thread(insert, placed.classes, placed.of_tests, tests)
     except ValueError as error:
         return JobResult(Verdict.COMPILE_ERROR, f"a class is too large for protected tests: {error}")
     return attrs.evolve(placed, classes={**classes, **compiled[1].classes})

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -44,6 +45,7 @@ public final class Guard {
     private static final Set<String> REFERENCES = ConcurrentHashMap.newKeySet();
     private static volatile Set<String> ofTests;
     private static volatile Set<String> trusted = Set.of();
+    private static volatile Consumer<Object> receiver;
     private static boolean isTurnOfProgram;
     private static int work;
 
@@ -51,9 +53,15 @@ public final class Guard {
 
     private Guard() {}
 
-    /** Takes the names of the tests' classes, before any of them runs. */
-    public static void start(Collection<String> classes) {
+    /** Takes the names of the tests' classes and the target of {@link #receive}, before any test runs. */
+    public static void start(Collection<String> classes, Consumer<Object> target) {
         ofTests = Set.copyOf(classes);
+        receiver = target;
+    }
+
+    /** Follows each instruction with which a test takes an object from the program. */
+    public static void receive(Object value) {
+        receiver.accept(value);
     }
 
     /** Begins a method of a reference class. A trusted class acts for its caller. */

@@ -386,6 +386,9 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             if (parent != null) {
                 checkStubs(parent.getParentId().isPresent() ? parent : at);
             }
+            if (protection.secrets != null) {
+                protection.secrets.keepNamed();
+            }
             Result test = byId.get(at.getUniqueId());
             if (test != null) {
                 running = test;

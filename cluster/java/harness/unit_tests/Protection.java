@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Protects the tests' files from a submission that passed the analysis ({@code integrity.py}).
@@ -33,7 +34,7 @@ final class Protection {
     /** Null unless the tests are protected. The JVM clears all soft references before it runs out of heap. */
     private SoftReference<Object> heapCanary;
 
-    /** {@code Guard.listUses}; null unless classes of the tests are guarded. */
+    /** {@code Guard.listUses}; null unless the tests have guarded classes or secret files. */
     private Method guardedUses;
 
     /** Whether the tests are protected. */
@@ -85,7 +86,8 @@ final class Protection {
     void guard(Path directory, Collection<String> classes) throws ReflectiveOperationException {
         if (Files.exists(directory.resolve("javacluster/stubs/Guard.class"))) {
             Class<?> guard = Class.forName("javacluster.stubs.Guard", true, ClassLoader.getSystemClassLoader());
-            guard.getMethod("start", Collection.class).invoke(null, classes);
+            Consumer<Object> receiver = value -> secrets.receive(value);  // called only if there are secret files
+            guard.getMethod("start", Collection.class, Consumer.class).invoke(null, classes, receiver);
             guardedUses = guard.getMethod("listUses");
         }
     }

@@ -1,12 +1,19 @@
 package javacluster.tests;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.StackWalker.Option;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -20,6 +27,9 @@ import java.util.zip.ZipEntry;
  * <p>The tests open a file only if the stack has one of their frames, and none of the program's. Hidden frames count: they
  * are the only trace of a method reference. A thread with neither runs whatever the program has given to the JDK.
  *
+ * <p>A test that has got a file's path from the program would show the file or compare it with itself. So until that test
+ * ends, each opening of the file counts as the program's.
+ *
  * <p>Supplied code is secret too, because it may be a solution or a test. The JDK still loads its classes, and the
  * other entries of a jar remain resources.
  */
@@ -29,9 +39,16 @@ final class SecretFiles implements Function<Object, String> {
 
     private static final String CODE_REFUSAL = "only the tests may read the supplied jars and class files";
 
+    /** Linux opens no longer path. */
+    private static final int PATH_MAX = 4096;
+
     private final StackWalker walker = StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
     private final Map<Object, String> namesByInode = new ConcurrentHashMap<>();
     private final Set<String> opened = ConcurrentHashMap.newKeySet();
+    private final Map<Object, String> namesByKey = new ConcurrentHashMap<>();
+    private final Set<String> baseNames = ConcurrentHashMap.newKeySet();
+    private final Set<String> named = ConcurrentHashMap.newKeySet();
+    private final Set<String> namedInSetup = ConcurrentHashMap.newKeySet();
     private final Set<String> programClasses;
     private final Set<String> testClasses;
     private final boolean refuses;
@@ -61,8 +78,11 @@ final class SecretFiles implements Function<Object, String> {
         }
         for (String name : names) {
             registering = name;
-            Files.newInputStream(Path.of(name)).close();
-            Files.newInputStream(Path.of(copies, name)).close();
+            baseNames.add(new File(name).getName());
+            for (Path path : new Path[] {Path.of(name), Path.of(copies, name)}) {
+                Files.newInputStream(path).close();
+                namesByKey.put(Files.readAttributes(path, BasicFileAttributes.class).fileKey(), name);
+            }
         }
         registering = null;
         if (namesByInode.isEmpty() || !isCalledByTests() || isCalledByLoader()) {  // this also initialises the checks
@@ -85,15 +105,74 @@ final class SecretFiles implements Function<Object, String> {
         if (CODE.equals(name)) {
             return isCalledByLoader() || isCalledByTests() ? null : CODE_REFUSAL;
         }
-        if (name == null || isCalledByTests()) {
+        boolean isNamed = name != null && (named.contains(name) || namedInSetup.contains(name));
+        if (name == null || (!isNamed && isCalledByTests())) {
             return null;
         }
         opened.add(name);
+        if (isNamed) {
+            return name.concat(" (secret, but the program has returned its path: see `files` or `unit_tests.secret_files`)");
+        }
         return refuses ? name.concat(" (only the tests may open it: see `files` or `unit_tests.secret_files`)") : null;
     }
 
-    /** Reports the files that the program has opened since the last report. */
+    /** Notes the secret files that a result of the program names. */
+    void receive(Object value) {
+        if (value instanceof Optional<?> optional) {
+            receiveName(optional.orElse(null));
+        } else if (value instanceof Object[] array) {
+            receiveNames(Arrays.asList(array));
+        } else if (value instanceof Collection<?> elements && value.getClass().getClassLoader() == null) {
+            receiveNames(elements);
+        } else if (value instanceof Map<?, ?> map && value.getClass().getClassLoader() == null) {
+            receiveNames(map.values());
+        } else {
+            receiveName(value);
+        }
+    }
+
+    /** Ends at the first element of another type, so that large results cost a timed test nothing. */
+    private void receiveNames(Collection<?> elements) {
+        try {
+            for (Object each : elements) {
+                if (each instanceof String || !receiveName(each)) {
+                    return;
+                }
+            }
+        } catch (RuntimeException changing) {  // the test's own loop would end here too
+        }
+    }
+
+    /** Returns whether the value is of a type that names files. */
+    private boolean receiveName(Object value) {
+        boolean isLink = value instanceof URL || value instanceof URI;
+        if (!(isLink || value instanceof String || value instanceof File || value instanceof Path)) {
+            return false;
+        }
+        try {
+            if (value.getClass().getClassLoader() != null) {  // the program's own class can name another file in each call
+                named.addAll(namesByKey.values());
+            } else if (value instanceof URL url) {
+                receiveName(url.toURI());
+            } else if (!(value instanceof String text)
+                    || (text.length() < PATH_MAX && baseNames.contains(new File(text).getName()))) {
+                Path path = Path.of(value instanceof URI uri ? uri.getPath() : value.toString());
+                Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+                Optional.ofNullable(namesByKey.get(key)).ifPresent(named::add);
+            }
+        } catch (IOException | URISyntaxException | RuntimeException noFile) {  // an honest result need not name a file
+        }
+        return true;
+    }
+
+    /** Precedes a test. A path that the program has returned to a class's setup may serve each later test. */
+    void keepNamed() {
+        namedInSetup.addAll(named);
+    }
+
+    /** Ends a test, and reports the files that the program has opened since the last report. */
     void report(Consumer<byte[]> tell) {
+        named.clear();
         for (String name : opened) {
             opened.remove(name);
             tell.accept(new Driver.Json("opened").text("file", name).bytes());
