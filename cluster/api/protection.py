@@ -19,6 +19,9 @@ NOT_ALLOWED = "not allowed: "
 GUARDED = ".class"
 """Ends the name of a guarded class of the tests among the allowed APIs (`cluster.java.unit_tests.guards`)."""
 
+UNCHECKED = ".unchecked"
+"""Ends the name of a guarded field whose changes can't be attributed to the tests or to the program."""
+
 GUARDED_USES = f"{NOT_ALLOWED}the submission has called or changed what belongs to the tests: "
 """Precedes the guarded members in the message of a failed test, as in `Protection.java`."""
 
@@ -64,6 +67,11 @@ def is_covered(api: str, names: Collection[str]) -> bool:
 
 def explain(reason: Unverified) -> str:
     """Return the cause and the remedy, for the submission's author."""
+    if reason.stubbed and reason.api.endswith(UNCHECKED):
+        field = reason.api.removesuffix(UNCHECKED)
+        return (
+            f"may change {field} of the tests unnoticed, with a thread or around a callback: do without these"
+        )
     if reason.stubbed and reason.kind is UnverifiedKind.TEST_CLASS:
         return f"calls, changes or returns {reason.api}, which belongs to the tests: do without it"
     return _MESSAGES[reason.kind].format(

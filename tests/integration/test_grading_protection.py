@@ -405,3 +405,40 @@ def test_submission_does_not_change_the_static_state_that_the_tests_change(grade
     students = {name: {"Calc.java": write(each)} for name, each in bodies.items()}
     grades = grade(task, "on_forbidden: stub", **students)
     assert list_points(grades) == dict.fromkeys(bodies, (0, 0)) | {"honest": (1, 0)}
+
+
+def write_keys(body="", hashing=""):
+    key = f"class Key {{ public int hashCode() {{ {hashing} return Calc.one(); }} }}"
+    square = f"static int square(int n, Runnable step) throws Exception {{ {body} return n * Rates.ALL[0]; }}"
+    return {"Calc.java": f"class Calc {{ static int one() {{ return 1; }}\n{square} }}", "Key.java": key}
+
+
+KEYS_TASK = {
+    "CalcTest.java": HEADER
+    + """class CalcTest { @Test void a() throws Exception { Calc.one();
+        Rates.ALL[0] = 7; Rates.KEYS.add(new Key()); int got = Calc.square(7, () -> Rates.KEYS.size());
+        assertEquals(7 * Rates.ALL[0], got); } }""",
+    "Rates.java": """import java.util.*; class Rates { static final int[] ALL = new int[9999];
+        static final Set<Object> KEYS = new HashSet<>(); }""",
+}
+THREAD = "Thread other = new Thread(() -> { }); other.start(); other.join();"
+
+
+def test_change_of_static_state_that_the_guard_cannot_attribute_is_a_doubt(grade):
+    task = KEYS_TASK | {f"solution/{name}": text for name, text in write_keys().items()}
+    students = {
+        "honest": write_keys("step.run(); new java.util.concurrent.ConcurrentHashMap<>().clear();"),
+        "hashes": write_keys(hashing="Rates.ALL[0] = 0;"),
+        "calls_back": write_keys("step.run(); Rates.ALL[0] = 0;"),
+        "exhausts": write_keys("for (int i = 0; i < 99; i++) { step.run(); one(); }"),
+        "thread": write_keys(THREAD),
+    }
+    grades = grade(task, **students)
+    assert list_points(grades) == dict.fromkeys(students, (None, 1)) | {"honest": (1, 0)}
+    assert "Rates.ALL.unchecked" in grades["thread"].doubts[0].answers[1].settings["protected"]
+
+
+def test_submission_may_have_threads_beside_guarded_state_if_the_solution_has(grade):
+    task = KEYS_TASK | {f"solution/{name}": text for name, text in write_keys(THREAD).items()}
+    pool = write_keys("java.util.concurrent.CompletableFuture.runAsync(Calc::one).join();")
+    assert list_points(grade(task, pool=pool)) == {"pool": (1, 0)}

@@ -4,7 +4,8 @@
 program must not call the methods of a guarded helper, whose objects it may get from a test, nor return such
 an object (`Name.this`). It must not change the static fields of a guarded class that is trusted.
 `Name.field.indirectly` allows only the changes by the teacher's code: the tests fill or assign the field, or
-a trusted method updates it, as it does with a counter.
+a trusted method updates it, as it does with a counter. `Name.field.unchecked` allows a program whose
+changes can't be told from the tests'.
 
 With secret files, the guard also gets each object that a test takes from the program, since it may name one.
 """
@@ -15,8 +16,9 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from importlib import resources
+from itertools import chain
 
-from cluster.api.protection import GUARDED, GUARDED_USES, is_covered
+from cluster.api.protection import GUARDED, GUARDED_USES, UNCHECKED, is_covered
 from cluster.java.compile.bytecode import DUP, Hook, Instruction, Member, insert_hooks
 from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.line_numbers import read_lines
@@ -33,6 +35,7 @@ _GIVE = Hook(Member(_GUARD_CLASS, b"give:(Ljava/lang/Object;)V"), DUP)
 _RECEIVE = Hook(Member(_GUARD_CLASS, b"receive:(Ljava/lang/Object;)V"), DUP, gets_result=True)
 _HAS_OBJECT = re.compile(rb"[^:]+:(?:\(.*\))?[L\[].*")
 """Matches a field with an object, and a method that returns one."""
+_IRETURN = 0xAC
 _ARETURN = 0xB0
 _RETURN = 0xB1
 _GETSTATIC = 0xB2
@@ -40,6 +43,13 @@ _PUTSTATIC = 0xB3
 _PUTFIELD = 0xB5
 _MAY_HAVE_PARTS = re.compile(rb"[^$]+:(?!Ljava/lang/String;)[L\[].*")
 """Matches a field whose value can change without an assignment, unless javac has added the field."""
+_STARTS_THREAD = re.compile(
+    rb"java/util/concurrent/(?:\w*(?:Executor|ForkJoin|Recursive|Complet|Publisher)\w*)\..*"
+    rb"|java/util/Timer\..*|java/lang/ref/Cleaner\..*|java/.*\.(?:parallel|\w+Async:|startVirtualThread:).*"
+    rb"|java/lang/Thread(?:\$Builder.*|\.(?:<init>|start):.*)"
+)
+"""Matches the `class.member` with which a program's code may go on after its method has returned."""
+_COMPARISONS = (b"equals:(Ljava/lang/Object;)Z", b"hashCode:()I")
 _INDIRECTLY = ".indirectly"
 _USE = re.compile(r"([\w.$]{1,255}) \(([^:\n]{1,255}):(\d{1,6})\)")
 
@@ -99,9 +109,8 @@ class _Planner:
         self._trusted = {name for name in self._of_tests if is_covered(_qualify(name), tests.trusted)}
         self._shared = guarded & self._trusted
         self._helpers = {name for name in guarded - self._shared if _qualify(name).replace("$", ".") in names}
-        self._calls = {
-            each for name, user in self._read.items() if name not in self._of_tests for each in user.members
-        }
+        program = self._read.keys() - self._of_tests
+        self._calls = {each for name in program for each in self._read[name].members}
         self._trusted_calls = {each for name in self._trusted for each in self._read[name].members}
         # Methods by their names alone, since a call may reach each method that overrides its target.
         callees: dict[str, set[str]] = defaultdict(set)
@@ -113,14 +122,18 @@ class _Planner:
         called.update(*(self._read[name].virtual for name in self._shared))  # the JDK may call these
         roots = (_qualify(each.partition(b":")[0]) for each in called)
         self._reached = set(find_closure(roots, callees.__getitem__))
+        has_finalizer = any(b"finalize:()V" in self._read[name].virtual for name in program)
+        self._has_threads = has_finalizer or any(
+            _STARTS_THREAD.fullmatch(b".".join(each)) for each in self._calls
+        )
         self._watches = {name: self._list_watches(name) for name in self._shared}
         self._has_turns = any(self._watches.values())
         types = (
             each for name in self._helpers for each in (*self._list_ancestors(name), b"java/lang/Object")
         )
         self._results = tuple(b")L%b;" % each for each in types)
-        program = self._read.keys() - self._of_tests if has_secrets else ()
-        self._givers = {each for name in program for each in self._list_ancestors(name) if each in self._read}
+        ancestors = (each for name in program for each in self._list_ancestors(name))
+        self._givers = self._read.keys() & ancestors if has_secrets else set()
         self._updated: set[tuple[bytes, bytes, str]] = set()
 
     def edit(self, name: bytes, data: bytes) -> bytes:
@@ -137,9 +150,10 @@ class _Planner:
         method = at.method.partition(b":")[0].decode(errors="replace")
         is_of_program = name not in self._of_tests
         hooks = []
-        # A collection that the tests fill calls `equals` and `hashCode`.
-        if self._has_turns and is_of_program and at.offset == 0 and method not in {"equals", "hashCode"}:
-            hooks.append(_call(b"startProgram"))
+        if self._has_turns and is_of_program and at.offset == 0:
+            hooks.append(_call(b"startComparison" if at.method in _COMPARISONS else b"startProgram"))
+        if self._has_turns and is_of_program and at.opcode == _IRETURN and at.method in _COMPARISONS:
+            hooks.append(_call(b"endComparison"))
         is_of_test = not is_of_program and name not in self._trusted
         if self._has_turns and is_of_test and at.member and self._is_shared(at.member.owner):
             hooks.append(_call(b"startTests"))
@@ -148,7 +162,7 @@ class _Planner:
         if not is_of_program and self._is_from_program(at):
             hooks.append(_RECEIVE)
         if at.opcode == _RETURN and method == "<clinit>":
-            hooks += self._watches.get(name, {}).values()
+            hooks += chain(*self._watches.get(name, {}).values())
         if at.offset == 0 and name in self._helpers:
             if method == "<init>":
                 hooks += self._guard(b"create", _qualify(name, b"this"))
@@ -166,9 +180,10 @@ class _Planner:
     def _guard_assignment(self, name: bytes, at: Instruction, field: str) -> list[Hook]:
         method = at.method.partition(b":")[0].decode(errors="replace")
         hooks = [
-            watches[field]
+            hook
             for owner, watches in self._watches.items()
             if field in watches and b"<clinit>:()V" not in self._read[owner].static
+            for hook in watches[field]
         ]
         # A constructor of the tests only counts or numbers its objects.
         if name not in self._of_tests or (method in self._reached and not method.startswith("<")):
@@ -178,16 +193,17 @@ class _Planner:
     def _guard(self, method: bytes, member: str) -> list[Hook]:
         return [] if is_covered(member, self._allowed) else [_call(method, member)]
 
-    def _list_watches(self, name: bytes) -> dict[str, Hook]:
-        """Return the hook for each field of a class whose content the program must not change."""
+    def _list_watches(self, name: bytes) -> dict[str, list[Hook]]:
+        """Return the hooks for each field of a class whose content the program must not change."""
         fields = (_qualify(name, each) for each in self._read[name].static if _MAY_HAVE_PARTS.fullmatch(each))
-        return {
-            field: _call(
-                b"watchFilled" if is_covered(field + _INDIRECTLY, self._allowed) else b"watch", field
-            )
-            for field in sorted(fields)
-            if not is_covered(field, self._allowed)
-        }
+        return {field: self._watch(field) for field in sorted(fields) if not is_covered(field, self._allowed)}
+
+    def _watch(self, field: str) -> list[Hook]:
+        hooks = [_call(b"expectThreads")] if self._has_threads else []
+        if is_covered(field + UNCHECKED, self._allowed):
+            hooks.append(_call(b"allowUnchecked", field))
+        is_filled = is_covered(field + _INDIRECTLY, self._allowed)
+        return [*hooks, _call(b"watchFilled" if is_filled else b"watch", field)]
 
     def _is_from_program(self, at: Instruction) -> bool:
         """Whether an instruction gets an object from a member that the program has or may override."""

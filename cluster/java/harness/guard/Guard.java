@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * Records the uses of the tests' guarded methods and static fields. {@code guards.py} inserts the calls.
  *
  * <p>The tests and the program take turns, and a change of a field's content counts for the side whose turn ends.
+ * Where the turns do not show who has changed a field, the guard records the use {@code field.unchecked}.
  *
  * <p>This class lies among the program's classes, where the allowlist keeps a submission from naming it.
  */
@@ -42,12 +43,22 @@ public final class Guard {
     private static final Map<String, String> PLACES = new ConcurrentHashMap<>();
     private static final Map<String, Content> CONTENTS = new ConcurrentHashMap<>();
     private static final Set<String> FILLED = ConcurrentHashMap.newKeySet();
+    private static final Set<String> UNCHECKED = ConcurrentHashMap.newKeySet();
     private static final Set<String> REFERENCES = ConcurrentHashMap.newKeySet();
     private static volatile Set<String> ofTests;
     private static volatile Set<String> trusted = Set.of();
     private static volatile Consumer<Object> receiver;
     private static boolean isTurnOfProgram;
     private static int work;
+
+    /** Whether the program has threads, or has a method that waits for a callback of the tests. */
+    private static boolean hasThreads, isInCallback;
+
+    /** Whether the work of this test has reached its limit, and that is recorded. */
+    private static boolean isExhausted;
+
+    /** Running {@code equals} and {@code hashCode} methods of the program, if one of them has begun its turn. */
+    private static int comparisons;
 
     private record Content(Field field, String place, long hash) {}
 
@@ -113,19 +124,61 @@ public final class Guard {
         watch(member);
     }
 
+    /** Precedes {@link #watch} for a field whose changes need not be attributed. */
+    public static void allowUnchecked(String member) {
+        UNCHECKED.add(member);
+    }
+
+    /** Precedes {@link #watch} if the program can run beside the tests. */
+    public static void expectThreads() {
+        hasThreads = true;
+    }
+
     /** Begins a method of the program. */
     public static void startProgram() {
         if (!isTurnOfProgram && work < WORK_MAX) {
             isTurnOfProgram = true;
             compare(false);
+            isInCallback = false;
+        } else if (!isTurnOfProgram && !isExhausted) {
+            isExhausted = true;
+            CONTENTS.keySet().forEach(Guard::recordUnchecked);
+        }
+    }
+
+    /** Begins {@code equals} or {@code hashCode}, which a collection calls while the tests fill it. */
+    public static void startComparison() {
+        if (!isTurnOfProgram || comparisons > 0) {
+            startProgram();
+            comparisons = isTurnOfProgram ? comparisons + 1 : 0;
+        }
+    }
+
+    /** Precedes the return from such a method. After an exception, the program's turn goes on. */
+    public static void endComparison() {
+        if (comparisons > 0 && --comparisons == 0) {
+            endTurn(1);
         }
     }
 
     /** Precedes the tests' use of a class with guarded fields. */
     public static void startTests() {
         if (isTurnOfProgram) {
-            compare(true);
-            isTurnOfProgram = false;
+            endTurn(0);
+        }
+    }
+
+    /** Ends the program's turn, and notes whether it has more running methods than the returning ones. */
+    private static void endTurn(int returning) {
+        compare(true);
+        isInCallback = WALKER.walk(all -> select(all).filter(frame -> !isOfTests(frame.getDeclaringClass())).count()) > returning;
+        isTurnOfProgram = false;
+        comparisons = 0;
+    }
+
+    private static void recordUnchecked(String member) {
+        if (!UNCHECKED.contains(member)) {
+            PLACES.putIfAbsent(member + ".unchecked", CONTENTS.get(member).place);
         }
     }
 
@@ -141,6 +194,8 @@ public final class Guard {
                 CONTENTS.put(member, new Content(content.field, content.place, hash));
                 if (wasTurnOfProgram || !FILLED.contains(member)) {
                     PLACES.putIfAbsent(wasTurnOfProgram ? member : member + ".indirectly", content.place);
+                } else if (hasThreads || isInCallback) {
+                    recordUnchecked(member);
                 }
             }
         });
@@ -149,8 +204,8 @@ public final class Guard {
     /** Returns all uses so far, each as {@code member (file:line)}. */
     public static String listUses() {
         compare(isTurnOfProgram);
-        isTurnOfProgram = false;
-        work = 0;
+        isTurnOfProgram = isInCallback = isExhausted = false;
+        work = comparisons = 0;
         return String.join(", ", PLACES.keySet().stream().sorted().map(name -> name + " (" + PLACES.get(name) + ")").toList());
     }
 
