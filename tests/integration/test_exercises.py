@@ -132,3 +132,25 @@ def test_response_to_a_forbidden_use_depends_on_no_test_and_exports_withhold_its
     assert [(row["Points"], row["Remarks"]) for row in table] == [("", "in doubt"), ("10", "")]
     command("exercises", "change", ann, "--points", "4")
     command("exercises", "students", link)
+
+
+def test_doubt_names_the_line_of_a_guarded_use_only_for_a_visible_test(command, url, tmp_path):
+    calc = "class Calc { static int square(int n) {\n%s } }"
+    test = """import org.junit.jupiter.api.*; class CalcTest {
+        @Test void two() { Assertions.assertEquals(Rates.four, Calc.square(2)); }
+        @Test void zero() { Assertions.assertEquals(0, Calc.square(0)); } }"""
+    task = {
+        "task/CalcTest.java": test,
+        "task/Rates.java": "class Rates { static int four = 4; }",
+        "task/solution/Calc.java": calc % "return n * Rates.four / 2;",
+        "task/assignment.yml": "hidden: [zero]",
+        "class.csv": "Name,Login\nAnn Lee,ann\n",
+    }
+    made(tmp_path, **task)
+    link = command("publish", "--gateway", url, "task", "--name", make_unique_name()).splitlines()[-2]
+    (row,) = csv.DictReader(io.StringIO(command("exercises", "links", link, "class.csv").lstrip("\ufeff")))
+    for given, is_visible in ((2, True), (0, False)):
+        made(tmp_path, **{"own/Calc.java": calc % f"if (n == {given}) Rates.four = 0; return 0;"})
+        response = command("submit", row["Link"], "own", status=1)
+        assert "uses an attempt" in response
+        assert ("Calc.java:2: calls, changes or returns Rates.four" in response) == is_visible

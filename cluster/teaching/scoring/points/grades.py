@@ -113,6 +113,7 @@ class Grade:
         rubric: what it was scored against.
         judgement: its verdict and scores by the rules of a problem package.
         unverified: how it could have influenced the unit tests. For the teacher: it may name hidden tests.
+        guarded_uses: its uses of guarded members in the job without hidden tests, which the student may see.
         is_unreadable: it has no program, so nothing ran, and `trouble` is about its own files.
         parts: if the rubric has further parts, the sum of the teacher's tests and each of those.
         changed_tests: names of the assignment's test files of which it has another version.
@@ -132,6 +133,7 @@ class Grade:
     rubric: Rubric | None = attrs.field(default=None, repr=False, eq=False)
     judgement: Judgement | None = None
     unverified: tuple[Reason, ...] = ()
+    guarded_uses: tuple[Reason, ...] = attrs.field(default=(), kw_only=True)
     is_unreadable: bool = False
     parts: tuple[Part, ...] = ()
     changed_tests: tuple[str, ...] = ()

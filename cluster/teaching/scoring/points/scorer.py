@@ -25,6 +25,7 @@ from cluster.teaching.scoring.points.responses import (
     SubmissionResults,
 )
 from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, Rubric, collect_members
+from cluster.teaching.scoring.points.violations import is_guarded
 from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
@@ -138,6 +139,7 @@ def _score_jobs(
         compiler=_choose_compiler_messages(rubric, public),
         rubric=rubric,
         unverified=rubric.policy.select_suspicious(units),
+        guarded_uses=tuple(filter(is_guarded, public_units.unverified or ())),
         hint_codes=frozenset(hint.code for result in public for hint in result.hints),
     )
     if grade.points is None:

@@ -138,7 +138,7 @@ class Grader:
         # Without a program or a finished job there is nothing to decide, and no attempt may be used.
         has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
         gated = attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)
-        yield attrs.evolve(gated, unsealed=grade.unsealed)
+        yield attrs.evolve(gated, unsealed=grade.unsealed, guarded_uses=grade.guarded_uses)
 
 
 # Decides what a student learns of a timeout while the other tests still run.

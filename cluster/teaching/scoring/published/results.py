@@ -53,9 +53,10 @@ def may_be_provoked(grade: Grade) -> bool:
 
 def describe_doubt(grade: Grade, *, is_new_attempt: bool) -> AttemptResult:
     """Return the result of a grade in doubt. It has no cause, which may quote a hidden test."""
-    lines = "".join(dict.fromkeys(f"{each.describe()}\n" for each in grade.unverified))[:COMPILER_MAX]
-    message = FORBIDDEN if lines else IN_DOUBT
-    if is_new_attempt and lines:
+    reasons = grade.unverified or grade.guarded_uses
+    lines = "".join(dict.fromkeys(f"{each.describe()}\n" for each in reasons))[:COMPILER_MAX]
+    message = FORBIDDEN if grade.unverified else IN_DOUBT
+    if is_new_attempt and grade.unverified:
         message += ": this has used no attempt. If you leave it as it is, your teacher will decide"
     elif is_new_attempt:
         message += ". It is stored with its time, and uses an attempt"
