@@ -182,7 +182,8 @@ async function share() {
   const warning = playground.runner.stepsMayVary;
   const caveat = warning ? " This run can't be repeated exactly, so the link may show other steps." : "";
   const content = `It contains the whole project as it is now${step ? ", and opens this step" : ""}.${caveat}`;
-  const link = await createLink();
+  // A reload follows the link, and finds this project again only if its content is stored.
+  const [link] = await Promise.all([createLink(), playground.modified && playground.save()]);
   if (!link) return;
   if (!IS_FRAMED) history.replaceState(null, "", link);
   try {

@@ -190,7 +190,8 @@ export class Playground {
     this.workspace.addEventListener("change", () => this.#clearAnnouncement());
     // Looking at the files of an outdated tab must not bring back its version.
     this.workspace.addEventListener("select", () => this.#versions?.findConflict() || scheduleSave());
-    for (const name of ["pagehide", "visibilitychange"])
+    // `pagehide` alone is too late for a reload, whose page may read the database before the write arrives.
+    for (const name of ["beforeunload", "pagehide", "visibilitychange"])
       window.addEventListener(name, () => this.#saveTimer && this.save());
     this.runner.addEventListener("state", () => {
       if (this.runner.running) this.#clearAnnouncement();
@@ -233,7 +234,7 @@ export class Playground {
   /** Store the project in the browser now. */
   save() {
     this.#keepOtherTab();
-    this.#store();
+    return this.#store();
   }
 
   async #store() {
