@@ -48,6 +48,7 @@ def make_program_without_main():
     return program(f"class A {{ {make_padding()} }}")
 
 
+@pytest.mark.lengthy
 def test_inspector_gives_the_results_of_the_node(worker):
     def run_samples():
         steady = worker.outcome(program(main_class("", make_padding())))

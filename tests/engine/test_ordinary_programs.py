@@ -284,6 +284,7 @@ HALF = "Object[] half = new Object[60]; for (int i = 0; i < 60; i++) half[i] = n
         (HALF + GARBAGE, 64, 2, "cpu"),
     ],
 )
+@pytest.mark.lengthy
 def test_time_spent_on_collecting_a_full_heap_is_the_memory_limit(
     java: JavaDriver, body: str, megabytes: int, cpu_s: int, detail: str
 ) -> None:

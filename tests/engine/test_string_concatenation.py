@@ -11,6 +11,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from cluster.java.jdk.find import find
 from tests.support.java_driver import JavaDriver, main_class
 
@@ -124,6 +126,7 @@ def text() -> str:
     return imports + main_class("\n".join(calls) + DIRECTLY, MEMBERS + "\n".join(methods))
 
 
+@pytest.mark.lengthy
 def test_a_joined_string_is_that_of_plain_java(java: JavaDriver, tmp_path: Path) -> None:
     """Values, order, identity, exceptions and their frames."""
     program = text()

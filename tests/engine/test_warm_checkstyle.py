@@ -66,6 +66,7 @@ def check(worker, jars, sources, rules=RULES, sharing=Sharing.AUTO):
     return outcome.runs[0]
 
 
+@pytest.mark.lengthy
 def test_one_warm_jvm_gives_the_reports_of_new_jvms_in_any_order(worker, jars):
     submissions = (UNDOCUMENTED, DOCUMENTED)
     cold = [check(worker, jars, sources, sharing=Sharing.OFF) for sources in submissions]

@@ -102,6 +102,7 @@ def _large(number: int) -> str:
     return "class Large {" + "\n".join(f"class C{n} {{ {methods} }}" for n in range(1000)) + "}"
 
 
+@pytest.mark.lengthy
 def test_a_compiler_that_large_sources_left_large_is_replaced(java: JavaDriver) -> None:
     """The memory that large sources took is released, and no job waits for that."""
     before = after = java.snapshot().snapshot

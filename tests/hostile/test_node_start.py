@@ -51,6 +51,7 @@ def test_a_missing_part_refuses_the_start_and_names_the_fix(
     assert driver.stop() == 0
 
 
+@pytest.mark.lengthy
 def test_without_a_sandbox_it_runs_and_shouts(tmp_path: Path) -> None:
     driver = JavaDriver(tmp_path, sandbox={"mode": "none", "require": []})
     assert driver.start.level == "none"

@@ -133,6 +133,7 @@ def test_caddy_obtains_and_renews_the_certificate_of_a_public_name(host):
     assert read_status(host, f"http://{OWN}:8888/v1/exercises", "--interface", OUTSIDE, *token) == 400
 
 
+@pytest.mark.lengthy
 def test_an_address_behind_nat_gets_the_clusters_certificate_and_other_sites_stay(host):
     other = 'http://other.internal {\n\trespond "other"\n}\n'
     host.path(CADDYFILE).write_text(other)

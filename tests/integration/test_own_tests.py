@@ -174,6 +174,7 @@ def test_honest_uses_of_test_libraries_count(grade, imports, members):
     assert describe(result) == ["1 of 1 faulty versions caught"]
 
 
+@pytest.mark.lengthy
 def test_a_timeout_catches_a_version_and_is_wrong_with_the_solution(grade):
     endless = SOLUTION.replace("return count", "while (count == 100) { } return count")
     assignment = {"solution/Price.java": SOLUTION, "faulty/endless/Price.java": endless}

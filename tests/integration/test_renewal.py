@@ -15,6 +15,7 @@ from tests.support.old_certificates import age_certificates
     ],
     ids=["expiring", "expired"],
 )
+@pytest.mark.lengthy
 def test_up_renews_nodes_and_authority_and_ends_the_warning(tmp_path, days, warning, restart):
     with live_cluster(tmp_path / "c", peers=1, work__slots=1) as cluster:
         local = LocalCluster(cluster.directory)

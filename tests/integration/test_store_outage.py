@@ -83,6 +83,7 @@ def check_short_outage(cluster, outage, pool):
 
 
 @postgres.needed
+@pytest.mark.lengthy
 def test_postgresql_stops(tmp_path):
     @contextmanager
     def stopped():

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.exhaustive
 WASTEFUL_PROGRAMS_AT_80_PERCENT = 10
 
 
+@pytest.mark.lengthy
 def test_i18_rare_starvation_of_all_hosts_at_80_percent_load_fails_no_request_and_ejects_nobody():
     end_ms = 100_000
     requests = tuple(ScheduledRequest(at_ms, 101, 200) for at_ms in range(2000, end_ms, 62))
@@ -26,6 +27,7 @@ def test_i18_rare_starvation_of_all_hosts_at_80_percent_load_fails_no_request_an
     assert tally.ejections == 0
 
 
+@pytest.mark.lengthy
 def test_i19_programs_that_starve_everywhere_take_no_capacity_from_others():
     assert overload_sweep.run_seed(WASTEFUL_PROGRAMS_AT_80_PERCENT) == ""
 
