@@ -10,6 +10,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from difflib import get_close_matches
 from typing import Any
 
 from jinja2 import UndefinedError
@@ -21,6 +22,9 @@ Record = Mapping[str, Any]
 """The controller's nodes.yml: `nodes` by their hosts' names, and the `next_id`."""
 
 ROLES = {"gateways": "gateway", "peers": "peer", "workers": "worker"}
+GROUPS = (*ROLES, "retired", "monitoring", "jobs_database")
+SIMILARITY = 0.82
+"""Makes `monitor` a misspelling of `monitoring`, but `required` none of `retired`."""
 PORTS = {
     "gateway": {"udp": 8000, "tcp": 0, "http": 8888},
     "peer": {"udp": 8010, "tcp": 8012, "http": 8013},
@@ -67,13 +71,24 @@ def _inherit(host: Mapping[str, Any], *prefixes: str) -> dict[str, Any]:
     return inherited
 
 
+def _list_misspelt(groups: Groups) -> list[str]:
+    """An inventory may have groups of its own, so only a name close to one of `GROUPS` is suspect."""
+    return [
+        f"The group `{group}` has no effect: if you mean `{meant}`, rename it, "
+        "and otherwise give it a less similar name"
+        for group, members in groups.items()
+        for meant in get_close_matches(group.lower(), GROUPS, 1, SIMILARITY)
+        if not {*members} <= {*groups.get(meant, ())}
+    ]
+
+
 def check_groups(groups: Groups, hosts: Hosts, installs: bool) -> list[str]:
     """Return why the groups make no cluster. Only a run that `installs` needs a complete one."""
     names = _list_hosts(groups)
     if not names:
         found = ", ".join(group for group in groups if groups[group] and group != "all") or "none"
         return [f"The inventory has no host in `gateways`, `peers` or `workers`. Groups with hosts: {found}"]
-    problems = []
+    problems = _list_misspelt(groups) if installs else []
     staying = set()
     for name in names:
         roles, given = _list_roles(groups, name), hosts[name].get("javacluster_role")

@@ -146,11 +146,21 @@ def test_anonymous_gateway_gets_no_tokens(filters):
         ({"gateways": "g", "peers": "g g-peer"}, "rename that host"),
         ({"gateways": "g", "peers": "p", "cluster": "x"}, "x has no role"),
         ({"gateways": "typed", "peers": "typed"}, "can't have one javacluster_role"),
+        ({"gateways": "g", "peers": "p q", "retierd": "q"}, "`retierd` has no effect: if you mean `retired`"),
+        ({"gateways": "g", "peers": "p", "workers": "", "Worker": "w"}, "if you mean `workers`"),
+        ({"gateways": "g", "peers": "p", "jobs-database": "p"}, "if you mean `jobs_database`"),
+        ({"gateways": "g", "peers": "p", "monitor": "g"}, "if you mean `monitoring`"),
     ],
 )
 def test_groups_that_make_no_cluster_are_refused(filters, listed, problem):
     groups, hosts = make_inventory({"typed": {"javacluster_role": "peer"}}, **listed)
     assert problem in " ".join(filters.check_groups(groups, hosts, installs=True))
+
+
+def test_inventorys_own_groups_are_accepted(filters):
+    own = {"peers_a": "p", "required": "g", "monitored": "g p", "database": "d", "worker": ""}
+    groups, hosts = make_inventory(gateways="g", peers="p q", **own)
+    assert filters.check_groups(groups, hosts, installs=True) == []
 
 
 @pytest.mark.parametrize(
