@@ -34,6 +34,7 @@ services:
     cap_add: [DAC_OVERRIDE]
     volumes:
       - ./containers:/containers:ro,z
+      - ./backups:/backups:z
       - authority:/authority
       - gateway-etc:/nodes/0
       - peer-1-etc:/nodes/1
@@ -49,7 +50,10 @@ services:
       peer-3: {condition: service_started}
     ports: ["127.0.0.1:${JAVACLUSTER_PORT:-8888}:8888"]  # for this machine alone, as programs need no token
     networks: {cluster: {ipv4_address: 10.213.88.10}}
-    volumes: ["gateway-etc:/etc/javacluster:ro", "gateway:/var/lib/javacluster"]
+    volumes:
+      - gateway-etc:/etc/javacluster:ro
+      - gateway:/var/lib/javacluster
+      - ./backups:/var/lib/javacluster/backups:z  # on the host, so that `down --volumes` leaves the backups
 
   peer-1:
     <<: *node

@@ -151,6 +151,7 @@ def test_an_automatic_backup_can_be_fetched_and_restored():
     assert wait_until(lambda: podman(*find), READY_S, 2)
     file = podman(*find).strip()
     assert exercise.encode() in subprocess.check_output(["podman", "exec", gateway, "cat", file])
+    assert exercise.encode() in Path("backups/gateway-0", Path(file).name).read_bytes(), "a file of the host"
     teacher.delete(exercise)
     podman("stop", gateway)
     compose("run", "--rm", "--no-deps", "gateway", "javacluster", "restore", "--config", "node.yml", file)
