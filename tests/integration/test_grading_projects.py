@@ -13,6 +13,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.projects import resolver
+from tests.releases.differential.release import start_release
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
 from tests.support.releases import LAST, RELEASES, source_of
@@ -100,9 +101,18 @@ def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp
     assert read_points() == {"Ann Lee": "1", "Bo Kim": "0"}
 
 
+@pytest.fixture(scope="module")
+def earlier_gateway(tmp_path_factory):
+    """The last release's URL, since today's gateway refuses an earlier `grade` of unit tests."""
+    with start_release(LAST, tmp_path_factory.mktemp("earlier") / "cluster") as release:
+        yield release.url
+
+
 @pytest.mark.lengthy
 @pytest.mark.parametrize(("release", "cached"), [("0.2.1", "10"), ("0.3.0", "10"), (LAST, "0")])
-def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments, tmp_path, release, cached):
+def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(
+    arguments, earlier_gateway, tmp_path, release, cached
+):
     """Early releases let a submission's `Math` hide the JDK's, and cached a pass for it."""
     test = source_of_test("assert Math.abs(Names.type.length() - 3) == 0;").replace("NamesTest", "NoMathTest")
     math = "class Math { static int abs(int n) { return 0; } }"
@@ -114,7 +124,7 @@ def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(arguments,
     }
     made(tmp_path, **files)
     old = subprocess.run(
-        [sys.executable, "-m", "cluster.cli", *arguments],
+        [sys.executable, "-m", "cluster.cli", *arguments[:2], earlier_gateway, *arguments[3:]],
         env={**os.environ, "PYTHONPATH": str(source_of(RELEASES[release]))},
         capture_output=True,
         text=True,
