@@ -467,10 +467,9 @@ class _Parser:
             elif is_source_backup(path) and not named.has(inner):
                 self._take(path, Role.IGNORED, "a backup of a source")
 
-    def _take_graders(self, sources: Iterable[SourceFile], literals: Collection[str]) -> Classroom:
+    def _take_graders(self, sources: Sequence[SourceFile], literals: Collection[str]) -> Classroom:
         """Read the course's grading configuration. Submissions must not get the outputs that it expects."""
-        texts = {source.path: source.text for source in sources if source.role is not Role.TEST}
-        classroom = read_graders(self._folder, self._settings, self._remaining.values(), texts)
+        classroom = read_graders(self._folder, self._settings, self._remaining.values(), sources)
         for path in sorted(classroom.files & self._remaining.keys() - {*literals}):
             self._take(path, Role.CASE, "of GitHub Classroom")
         return classroom

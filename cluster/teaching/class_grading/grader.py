@@ -143,12 +143,17 @@ def _verify_and_grade(
     def check(rounds: Rounds[T]) -> Generator[Step, Any, T]:
         return queue.run(require_runs(rounds, "a check of the assignment"))
 
+    # The proof that the visible tests need no job takes one. A single submission, as in continuous
+    # integration, can as well have that job, which gives junit.xml the tests' times and output.
+    is_single = [each.is_reference for each in submissions] == [False]
+
     def guess(policy: Policy) -> Iterator[Rounds[Any]]:
         """Yield the later computations for the rubric that the sources suggest."""
         likely = Rubric(assignment, build_items(assignment, None, is_solution=False), policy=policy)
         yield check_idle_program(likely, environment)
-        yield verify_visible_part(likely, requests, submissions)
-        likely = attrs.evolve(likely, may_omit_visible_job=likely.has_hidden_units and not assignment.modules)
+        if likely.has_hidden_units and not (is_single or assignment.modules):
+            yield verify_visible_part(likely, requests, submissions)
+            likely = attrs.evolve(likely, may_omit_visible_job=True)
         grader = SubmissionGrader(requests.for_submissions(likely), likely, environment)
         yield from (grader.grade(each) for each in submissions[:GUESSED_MAX] if not each.is_reference)
 
@@ -166,7 +171,8 @@ def _verify_and_grade(
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
         rubric = yield from check(check_idle_program(rubric, environment))
         rubric = yield from check(verify_parts(rubric, environment))
-        rubric = yield from queue.run(verify_visible_part(rubric, requests, submissions))
+        if not is_single:
+            rubric = yield from queue.run(verify_visible_part(rubric, requests, submissions))
     except (ConfigError, Unfinished):
         yield Work(queue.kept.finish)  # otherwise the next run would find the same jobs
         raise

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 import attrs
-import msgspec
-from msgspec import UNSET
 
+from cluster.api.requests import list_given
 from cluster.api.schemas import PROPERTIES_MAX, Runtimes
 from cluster.formatting import abbreviate, number
 from cluster.limits import MIB
@@ -19,6 +18,7 @@ from cluster.projects.plan import plan_jvm_options, plan_limits
 from cluster.projects.settings import BuildSettings, add_junit_parameters
 from cluster.source.timeouts import Timeouts, find_timeouts
 from cluster.teaching.scoring.model.assignment import Assignment, Role, UnitOptions
+from cluster.teaching.scoring.model.verdict import Verdict
 
 _JUNIT_FILE = "junit-platform.properties"
 _WHOLE_PROJECT = ""
@@ -97,48 +97,30 @@ def list_warnings(build: BuildSettings) -> list[str]:
     return list(attrs.evolve(build, not_applied=elements).warnings)
 
 
-def choose_unit_options(
-    assignment: Assignment, build: BuildSettings, runtimes: Runtimes, warnings: list[str]
-) -> UnitOptions:
+def choose_unit_options(assignment: Assignment, build: BuildSettings, runtimes: Runtimes) -> UnitOptions:
     """Return the options of the unit tests' requests, within the cluster's maximums.
 
     A limit in `assignment.yml` replaces what the build and the tests say about it.
     """
-    limits = msgspec.structs.asdict(assignment.settings.limits)
-    configured = {name for name, value in limits.items() if value is not UNSET}
+    configured = list_given(assignment.settings.limits).keys()
     highest = runtimes.limits_max or runtimes.limits
-    if "memory_bytes" not in configured and build.memory_bytes > highest.memory_bytes:
-        warnings.append(_describe_excess("-Xmx", "memory_bytes", build.memory_bytes, highest.memory_bytes))
-    if "stack_bytes" not in configured and build.stack_bytes > highest.memory_bytes:
-        warnings.append(_describe_excess("-Xss", "stack_bytes", build.stack_bytes, highest.memory_bytes))
+    shortfalls = []
+    for option, limit in (("-Xmx", "memory_bytes"), ("-Xss", "stack_bytes")):
+        if limit not in configured and (size := getattr(build, limit)) > highest.memory_bytes:
+            sizes = f"{size // MIB} MiB, and the cluster allows {highest.memory_bytes // MIB}"
+            shortfalls.append((Verdict.MEMORY_LIMIT, f"the build's {option} is {sizes}"))
     timeouts = Timeouts()
     if configured.isdisjoint({"cpu_s", "wall_s"}):
         texts = [source.text for source in assignment.select(Role.TEST, Role.PROVIDED)]
         timeouts = find_timeouts(texts, build.timeout_s)
-    warnings += _warn_of_timeouts(timeouts, allowed_s=min(highest.cpu_s, highest.wall_s))
+    if timeouts.unknown:
+        shortfalls.append((Verdict.TIME_LIMIT, f"cannot read the timeout of {abbreviate(timeouts.unknown)}"))
+    if timeouts.longest_s > (allowed_s := min(highest.cpu_s, highest.wall_s)):
+        cause = f"a test allows {number(timeouts.longest_s)} s, and the cluster at most {number(allowed_s)} s"
+        shortfalls.append((Verdict.TIME_LIMIT, cause))
     return UnitOptions(
         java=plan_jvm_options(build, (source.text for source in assignment.sources)),
         limits=plan_limits(build, timeouts.longest_s, runtimes, configured=configured),
         limits_per_invocation=timeouts.is_repeated,
+        shortfalls=tuple(shortfalls),
     )
-
-
-def _describe_excess(option: str, limit: str, wanted_bytes: int, allowed_bytes: int) -> str:
-    return (
-        f"the build's {option} is {wanted_bytes // MIB} MiB, and the cluster allows {allowed_bytes // MIB}: "
-        f"raise its `limits_max.memory_bytes`, or set `limits: {{{limit}: …}}` in assignment.yml"
-    )
-
-
-def _warn_of_timeouts(timeouts: Timeouts, allowed_s: float) -> Iterator[str]:
-    """Yield a warning for each way in which the cluster may stop a test before its own timeout."""
-    if timeouts.unknown:
-        yield (
-            f"cannot read the timeout of {abbreviate(timeouts.unknown)}: "
-            "if a test may take longer than the cluster's default, set `limits: {cpu_s: …}` in assignment.yml"
-        )
-    if timeouts.longest_s > allowed_s:
-        yield (
-            f"a test allows {number(timeouts.longest_s)} s, and the cluster at most {number(allowed_s)} s: "
-            "raise its `limits_max`, or set `limits: {cpu_s: …}` in assignment.yml"
-        )

@@ -44,7 +44,8 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
 
     libraries = resolve_libraries(assignment, runtimes)
     warnings += libraries.warnings
-    unit = build_options.choose_unit_options(assignment, build, runtimes, warnings)
+    unit = build_options.choose_unit_options(assignment, build, runtimes)
+    warnings += (f"{cause}: set `limits` in assignment.yml" for _verdict, cause in unit.shortfalls)
     unit = junit_options.resolve_junit(assignment, libraries.junit_versions, runtimes, unit)
     assignment = attrs.evolve(assignment, jars=libraries.jars).with_warnings(*warnings)
     assignment = prepare_style(assignment, runtimes, java)

@@ -14,6 +14,7 @@ from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.scheme import Launch, Scheme
 from cluster.teaching.scoring.model.settings import JavaSettings, Settings
 from cluster.teaching.scoring.model.style import Style
+from cluster.teaching.scoring.model.verdict import Verdict
 
 IN_TEST_FOLDER = "in the folder of the tests"
 """The reason for the role of a source that helps the tests."""
@@ -358,6 +359,8 @@ class UnitOptions:
         junit_jars: the declared JUnit by file name, if it replaces the cluster's.
         junit_version: the declared version, if it is newer than the cluster's.
         junit_error: why that version is not used.
+        shortfalls: the limits that may be lower than the tests allow, each with its verdict. Exercises do not
+            store them.
     """
 
     java: Mapping[str, object] = attrs.Factory(dict)
@@ -366,6 +369,7 @@ class UnitOptions:
     junit_jars: Mapping[str, bytes] = attrs.Factory(dict)
     junit_version: str = ""
     junit_error: str = ""
+    shortfalls: tuple[tuple[Verdict, str], ...] = ()
 
 
 @attrs.frozen

@@ -43,6 +43,13 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
     # The student of an exercise is told at once, and can remove a `main`.
     if SEVERAL_MAINS in grade.hint_codes and assignment.shown is None:
         yield _doubt_main_class(sources, "so none is started")
+    environment = grade.rubric and grade.rubric.environment
+    for verdict, cause in environment.unit.shortfalls if environment else ():
+        if any(test.group and test.verdict == verdict for test in grade.tests):
+            step = Answer("Set `limits` in assignment.yml, within the cluster's `limits_max`")
+            yield Doubt(
+                f"a test has reached a limit, but {cause}", (step, confirm(cause, "The limit is right"))
+            )
     cases = {case.name: case for case in assignment.cases}
     if assignment.shown is None and _may_start_wrong_class(cases, grade, sources):
         yield _doubt_main_class(sources, "and the one that was started passes no test")

@@ -117,7 +117,9 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
         java_release=assignment.java_release or _OLDEST_JAVA,
         problem=package and attrs.evolve(package, solutions=()),
     )
-    environment = rubric.environment and attrs.evolve(rubric.environment, identity="", unresolved_groups=())
+    if environment := rubric.environment:
+        unit = attrs.evolve(environment.unit, shortfalls=())
+        environment = attrs.evolve(environment, identity="", unresolved_groups=(), unit=unit)
     rubric = attrs.evolve(rubric, assignment=stripped, environment=environment, warnings=())
     return Version(
         rubric, statement, public, points_max, language=assignment.settings.language, seal=rubric.seal

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
 from cluster.client import Client
+from cluster.teaching.scoring.feedback import junit_xml
+from tests.support.grading_course import FULL, TESTS
 from tests.support.grading_files import TEST, made, points
 from tests.support.grading_gateway import GradingGateway
 
@@ -89,3 +92,27 @@ def test_submissions_start_beside_the_baseline_and_no_job_runs_twice(url, gatewa
     assert points(grades) == {"ann": 2, "bo": 2}
     assert methods == ["POST"] * 2 + ["GET"] * 4
     assert gateway.ran == {"pays": 4, "owes": 3}, "only the solution's visible tests run alone"
+
+
+def test_a_single_submission_keeps_the_output_and_time_of_its_visible_tests(
+    url, gateway, tmp_path, monkeypatch
+):
+    answer = gateway.answer
+
+    def add_details(method, path, token, body):
+        status, document = answer(method, path, token, body)
+        if method == "GET" and "result" in document:
+            document["result"]["compilation"] = {}
+            for test in document["result"].get("unit_tests", ()):
+                test.update(wall_s=0.25, stdout="paid")
+        return status, document
+
+    monkeypatch.setattr(gateway, "answer", add_details)
+    files = {"Checks.java": TESTS, "solution/Bank.java": FULL, "assignment.yml": "hidden: [owes]"}
+    student = made(tmp_path / "ann", **{"Bank.java": f"{FULL} // ann"})
+    (grade,) = Client(url).grade(made(tmp_path / "task", **files), student)
+    cases = ElementTree.fromstring(junit_xml(grade)).iter("testcase")
+    assert [(each.get("time"), each.findtext("system-out")) for each in cases] == [
+        ("0.250", "paid"),
+        ("0.000", None),
+    ]

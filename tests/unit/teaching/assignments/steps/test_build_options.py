@@ -121,6 +121,21 @@ def test_a_timeout_beyond_the_maximum_is_named(run, gateway):
     assert "at most 60 s" in warnings
 
 
+def test_a_test_that_the_cluster_stops_before_its_own_timeout_is_a_doubt(run, gateway, monkeypatch):
+    list_units = gateway._units
+
+    def time_out(program, text):
+        return (each | {"verdict": "time_limit"} for each in list_units(program, text))
+
+    monkeypatch.setattr(gateway, "_units", time_out)
+    assert run({TEST: REPEATED})[0].points == 0
+    grade, _warnings = run({TEST: REPEATED.replace("20", "90")})
+    (doubt,) = grade.doubts
+    assert (grade.points, "at most 60 s" in doubt.cause) == (None, True)
+    assert run({"assignment.yml": json.dumps(doubt.answers[1].settings)})[0].points == 0
+    assert run({"assignment.yml": "limits: {cpu_s: 60}"})[0].points == 0
+
+
 @pytest.mark.usefixtures("maven")
 def test_a_newer_junit_that_maven_resolves_runs_the_tests(run, gateway):
     grade, _warnings = run({**NEWER_JUNIT, "assignment.yml": "unprotected: true"}, NEEDS_NEWER)

@@ -14,6 +14,9 @@ from tests.support.grading_files import made
 
 SOLUTION = {"solution/Bank.java": FULL}
 OTHER = "class Other { @Test void pays() { } }"
+SUBMITTY = """{"testcases": [  // https://submitty.org
+    {"title": "Bank", "command": "java org.junit.runner.JUnitCore Checks", "points": 16},
+    {"title": "Other", "command": "java org.junit.runner.JUnitCore Other /* */", "points": 4}]}"""
 
 
 def mark(annotation, tests=TESTS):
@@ -47,6 +50,14 @@ DOUBTS = {
     ),
     "rubric.json states points": ({"rubric.json": '{"a": {"points": 9}}'}, [(1, 2)]),
     "config.json states points": ({"config.json": '{"testcases": [{"points": 16}]}'}, [(1, 2)]),
+    "config.json states points (Bank: 16, Other: 4)": (
+        {"Other.java": OTHER, "config.json": SUBMITTY},
+        [(12, 20), (2, 3)],
+    ),
+    "Classroom's tests are not applied": (
+        classroom(("mvn test", 5)) | {"assignment.yml": "tests: [{expected: a, points: 0}]"},
+        [(1, 2)],
+    ),
     "steps are not applied": (
         {".github/workflows/grading.yml": "jobs: {a: {steps: [{run: ./count}]}}"},
         [(1, 2), (1, 2)],
@@ -100,6 +111,16 @@ def test_each_answer_ends_its_doubt(run, cause):
 def test_weights_that_can_be_read_are_applied_without_a_doubt(run, files, points):
     grade = run({"Checks.java": TESTS, **SOLUTION, **files})
     assert (grade.points, grade.points_max, grade.doubts) == (*points, ())
+
+
+def test_no_answer_drops_another_graders_points_without_saying_so(run):
+    compilation = '[{"title": "Compilation", "command": "javac Checks.java", "points": 2},'
+    files = {"Checks.java": TESTS, "Other.java": OTHER, "config.json": SUBMITTY.replace("[", compilation)}
+    (doubt,) = run({**files, **SOLUTION}).doubts
+    step, keep, ignore = doubt.answers
+    assert (step.settings, keep.settings) == ({}, {"points": {"Checks": 8, "Other": 4, "*": 0}})
+    assert "nobody gets those of Compilation: 2" in keep.meaning
+    assert ignore.meaning.startswith("Ignore these weights")
 
 
 def test_annotations_of_a_missing_package_can_be_ignored(run):
