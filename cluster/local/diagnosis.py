@@ -24,7 +24,7 @@ from cluster.host_resources import measure_host_memory, measure_usable_memory
 from cluster.ids import Role
 from cluster.java.host import libraries
 from cluster.java.host.library_advice import NO_JUNIT, needs_junit_download
-from cluster.java.host.memory_plan import MemoryPlan
+from cluster.java.host.memory_plan import plan_memory
 from cluster.java.host.packages import look_up
 from cluster.java.jdk.cache_directories import ENTRY_BYTES, find_user_cache
 from cluster.java.jdk.discover import newest_by_release
@@ -35,7 +35,7 @@ from cluster.java.sandbox.advice import explain_permission, is_container
 from cluster.java.sandbox.bubblewrap import examine, try_sandbox
 from cluster.java.sandbox.sandbox import build_nobody_prefix
 from cluster.java_releases import describe_untested
-from cluster.limits import MIB, bounded
+from cluster.limits import MIB
 from cluster.local.processes import Port, arguments_of, raise_open_files
 from cluster.net.clock import unix_seconds
 from cluster.net.disk.write_check import check_writable
@@ -233,12 +233,10 @@ def check_limits(nodes: Sequence[NodeConfig]) -> Iterator[Finding]:
 def describe_memory_shortage(nodes: Iterable[NodeConfig]) -> str:
     """Return a warning if this host's memory is too small for the slots of one of these nodes."""
     memory = measure_usable_memory()
-    for node in nodes:
-        if node.me.role is not Role.GATEWAY:
-            plan = MemoryPlan(memory, count_slots(node), bounded(node.limits, node.limits_max), node.java)
-            if shortage := plan.describe_shortage():
-                return shortage
-    return ""
+    plans = (
+        plan_memory(each, count_slots(each), memory) for each in nodes if each.me.role is not Role.GATEWAY
+    )
+    return next(filter(None, (plan.describe_shortage() for plan in plans)), "")
 
 
 def check_sqlite() -> Finding:

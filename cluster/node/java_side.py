@@ -13,7 +13,9 @@ from twisted.python.failure import Failure
 from cluster.config import NodeConfig
 from cluster.core.events import CapacityChanged, Event, HostFaultChanged, RunnerOfferChanged, RunnerPreparing
 from cluster.core.membership.node_metadata import PREPARING
+from cluster.host_resources import measure_usable_memory
 from cluster.java.execution.shared_cpus import open_host_counts
+from cluster.java.host.memory_plan import plan_memory
 from cluster.java.runner import JavaRunner
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.net.fd_limits import count_slots, limit_dialogue_settings
@@ -55,7 +57,7 @@ class JavaSide:
             java=config.java,
             sandbox=config.sandbox,
             state_directory=Path(config.state_directory),
-            slots=count_slots(config),
+            slots=plan_memory(config, count_slots(config), measure_usable_memory()).slots,
             caps=config.limits_max,
             default_limits=config.limits,
             dialogues=limit_dialogue_settings(config),

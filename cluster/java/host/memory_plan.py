@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import attrs
 
-from cluster.config import JavaSettings
-from cluster.limits import MIB, Limits
+from cluster.config import JavaSettings, NodeConfig
+from cluster.limits import MIB, Limits, bounded
 
 NODE_BYTES = 368 * MIB
 """The node's own needs, beside `java.compiler_memory_bytes`."""
@@ -43,14 +43,24 @@ class MemoryPlan:
         """The rest; negative if the memory is too small."""
         return self.usable_bytes - self.needed_bytes
 
+    @property
+    def fitting_slots(self) -> int:
+        """The most slots for which the memory suffices; may be 0 or less."""
+        return self.slots + self.free_bytes // self.slot_bytes
+
     def describe_shortage(self) -> str:
         """Return a warning with its remedies if the memory is too small, or else an empty string."""
         if self.free_bytes >= 0:
             return ""
-        fitting = self.slots + self.free_bytes // self.slot_bytes
-        fewer = f"set `work.slots` to {fitting}, " if fitting > 0 else ""
+        fewer = f"set `work.slots` to {self.fitting_slots}, " if self.fitting_slots > 0 else ""
         slots = "1 slot" if self.slots == 1 else f"{self.slots} slots"
         return (
             f"a worker with {slots} may need {self.needed_bytes / _GIB:.2f} GiB of memory, "
             f"and can use {self.usable_bytes / _GIB:.2f} GiB: {fewer}add memory, or lower `limits`"
         )
+
+
+def plan_memory(config: NodeConfig, slots: int, usable_bytes: int) -> MemoryPlan:
+    """Return a node's plan. By default it has only slots that fit, as the kernel would kill programs."""
+    plan = MemoryPlan(usable_bytes, slots, bounded(config.limits, config.limits_max), config.java)
+    return plan if config.work.slots else attrs.evolve(plan, slots=max(1, min(slots, plan.fitting_slots)))

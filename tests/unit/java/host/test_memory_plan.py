@@ -1,14 +1,15 @@
-"""A worker warns if its memory is too small for its slots."""
+"""A worker has no more slots by default than its memory allows, and warns if it has too many."""
 
 import pytest
 
 from twisted.internet.task import Clock
 from twisted.logger import capturedLogs
 
-from cluster.config import JavaSettings, SandboxSettings
+from cluster.config import JavaSettings, SandboxSettings, config_of
 from cluster.java import runner
-from cluster.java.host.memory_plan import MemoryPlan
+from cluster.java.host.memory_plan import MemoryPlan, plan_memory
 from cluster.limits import Limits
+from cluster.local.cluster import Layout
 
 
 def describe(gib, slots):
@@ -32,3 +33,13 @@ def test_worker_logs_a_shortage_at_its_start(tmp_path, monkeypatch, slots, warni
     with capturedLogs() as events:
         runner.JavaRunner(Clock(), JavaSettings(), SandboxSettings(), tmp_path, slots, Limits(), print)
     assert sum("shortage" in event for event in events) == warnings
+
+
+@pytest.mark.parametrize(
+    ("gib", "configured", "slots", "warns"),
+    [(3, 0, 4, False), (64, 0, 16, False), (1, 0, 1, True), (3, 16, 16, True)],
+)
+def test_default_slots_fit_the_memory_and_configured_ones_stay(gib, configured, slots, warns):
+    config = config_of(Layout(settings={"work.slots": configured}).document(1))
+    plan = plan_memory(config, 16, gib * 2**30)
+    assert (plan.slots, bool(plan.describe_shortage())) == (slots, warns)
