@@ -55,7 +55,7 @@ TOPICS = {
         ),
         """A unit test is named by its method, its class, `Class.method` or its package, and an
 input/output test by its name in the results. `*` stands for any text; put such a name in quotes. A name that
-matches no test is an error in `hidden`, and gets a warning elsewhere. See [points](assignments.md#points) and
+matches no test is an error in `hidden`, and a doubt elsewhere. See [points](assignments.md#points) and
 [hidden tests](assignments.md#hidden-tests).""",
     ),
     "Files": (

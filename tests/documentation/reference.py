@@ -8,7 +8,7 @@ from __future__ import annotations
 import inspect
 import json
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -44,6 +44,10 @@ _HTTP = """This page lists all requests, answers and fields of the HTTP interfac
 [a page of their own](../use/drop-in/index.md).
 """
 
+_ERRORS = """Each request lists which of these errors it can get. The body is `application/problem+json` of
+[Problem](#problem), whose `detail` names the cause.
+"""
+
 _COMMANDS = """`javacluster help COMMAND`, `--help` or `-h` prints a command's section of this page, and
 examples. See also [Use the commands in scripts](../use/scripts.md).
 
@@ -71,17 +75,24 @@ def http_page() -> str:
     """Every path of `/openapi.json` with its parameters and answers, and every schema."""
     routes = list(Gateway().resource.site.routes())
     described = json.loads(document(HIGHEST, GatewaySettings(), routes, Exercises.variables))
+    operations = [
+        (path, method, item[method], item.get("parameters", []))
+        for path, item in described["paths"].items()
+        for method in ("get", "post", "put", "patch", "delete")
+        if method in item
+    ]
+    errors = _find_common_errors(operation for _, _, operation, _ in operations)
     parts = [
         GENERATED,
         "# HTTP reference\n",
         _HTTP,
+        "## Common errors\n",
+        _ERRORS,
+        format_table(("status", "meaning"), ((key, each["description"]) for key, each in errors.items())),
         "## Requests\n",
     ]
-    for path, operations in described["paths"].items():
-        shared = operations.get("parameters", [])
-        for method in ("get", "post", "put", "patch", "delete"):
-            if method in operations:
-                parts.extend(_operation(path, method, operations[method], shared))
+    for path, method, operation, shared in operations:
+        parts.extend(_operation(path, method, operation, shared, errors))
     parts.append("## Schemas\n")
     schemas = described["components"]["schemas"]
     parents = {kind.__name__: kind.__base__.__name__ for kind in list_types(routes)}
@@ -91,8 +102,22 @@ def http_page() -> str:
     return "\n".join(parts)
 
 
+def _find_common_errors(operations: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the most frequent problem of each status."""
+    problems = defaultdict(list)
+    for operation in operations:
+        for status, answer in operation["responses"].items():
+            if "application/problem+json" in answer.get("content", {}):
+                problems[status].append(answer)
+    return {status: max(answers, key=answers.count) for status, answers in sorted(problems.items())}
+
+
 def _operation(
-    path: str, method: str, operation: Mapping[str, Any], shared: list[Mapping[str, Any]]
+    path: str,
+    method: str,
+    operation: Mapping[str, Any],
+    shared: list[Mapping[str, Any]],
+    errors: Mapping[str, Any],
 ) -> Iterator[str]:
     yield f"### `{method.upper()} {path}` {{ #{operation['operationId']} }}\n"
     yield f"{operation['summary']}\n"
@@ -106,10 +131,13 @@ def _operation(
     if "requestBody" in operation:
         kinds = ", ".join(_content(kind, body) for kind, body in operation["requestBody"]["content"].items())
         yield f"Body: {kinds}.\n"
-    yield "| status | answer |\n| --- | --- |"
+    common = [status for status, answer in operation["responses"].items() if answer == errors.get(status)]
     for status, answer in operation["responses"].items():
-        kinds = ", ".join(_content(kind, body) for kind, body in answer.get("content", {}).items())
-        yield f"| {status} | {to_cell(answer['description'])}{f' {kinds}' if kinds else ''} |"
+        if status not in common:
+            kinds = ", ".join(_content(kind, body) for kind, body in answer.get("content", {}).items())
+            yield f"- **{status}** {' '.join(answer['description'].split())} {kinds}".rstrip()
+    if common:
+        yield f"- [Errors](#common-errors): {', '.join(common)}"
     yield ""
 
 
