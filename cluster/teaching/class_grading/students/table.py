@@ -46,6 +46,9 @@ _QUOTED_MAX = 40
 
 _DIGITS = re.compile(r"\d+")
 
+_NAMELIKE = re.compile("sid|uin|dni|perm|last", re.IGNORECASE)
+"""Known headings that may as well be a student's login or name."""
+
 
 @attrs.frozen
 class Table:
@@ -150,7 +153,8 @@ def _find_header(head: Sequence[_Record]) -> int:
 
 def _count_headings(row: Row) -> int:
     cells = [cell.strip() for cell in row[:COLUMNS_MAX]]
-    return 0 if any(map(ADDRESS.fullmatch, cells)) else count_known_headings(cells)
+    is_certain = count_known_headings([cell for cell in cells if not _NAMELIKE.fullmatch(cell)])
+    return count_known_headings(cells) if is_certain and not any(map(ADDRESS.fullmatch, cells)) else 0
 
 
 def _check_quotes(text: str, separator: str, records: Sequence[_Record], file: str) -> None:
@@ -179,10 +183,12 @@ def _list_columns(first: Row, below: Sequence[_Record]) -> list[tuple[str, list[
 def _has_headings(columns: Sequence[tuple[str, list[str]]], headings: Collection[str]) -> bool:
     """Whether the first row can't be a student's. A heading that is taken for a student loses nobody."""
     used = {normalize_heading(each) for each in headings if not each.isdecimal()} - {""}
-    has_person = any(" " in cell and cell.istitle() and not _is_known(cell) for cell, _cells in columns)
+    words = " ".join(cell for cell, _cells in columns).casefold().split()
     for at, (cell, cells) in enumerate(columns):
-        is_login = has_person and cell.islower() and any(map(str.islower, cells))  # as in `sid,Sid Lee`
-        is_known = (_is_known(cell) and not is_login) or normalize_heading(cell) in used
+        is_above_numbers = bool(cells) and all(map(_DIGITS.search, cells))
+        # As in `sid,Sid Lee`. Above numbers, `SID` is a heading, unless the row has this word again.
+        is_name = _NAMELIKE.fullmatch(cell) and (words.count(cell.casefold()) > 1 or not is_above_numbers)
+        is_known = (_is_known(cell) and not is_name) or normalize_heading(cell) in used
         # Each student may have the role `Student`.
         if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}":
             return True
