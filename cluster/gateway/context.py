@@ -54,6 +54,7 @@ class NodeContext:
     Attributes:
         exposition: the metrics, in Prometheus's text format; with True they may name the tenants.
         node_credentials: the values of `Authorization` by which nodes know each other, the newest last.
+        receipt_keys: sign the receipts of students' work. Unlike those credentials, they are never sent.
         require_operator: given a request's `Authorization`, method and target, raises `HttpProblem` unless
             an operator has signed it.
         request_voters: takes and returns the leader's next step towards these voters, or with None towards a
@@ -69,3 +70,4 @@ class NodeContext:
     drain_mark: DrainMark
     request_voters: Callable[[frozenset[NodeId] | None], VoterStep | None]
     node_credentials: Callable[[], Sequence[str]]
+    receipt_keys: Callable[[], Sequence[str]]

@@ -341,12 +341,12 @@ class Node:
         return Driver(self._core, self._reactor, adapters)
 
     def _load_keyring(self) -> Keyring:
-        """Read the cluster keys, and derive from them the credentials that show jobs' ids in nodes' logs."""
-        keyring = load_keyring(Path(self._config.key_file))
-        self._node_credentials = [
-            f"Node {hmac.digest(key, b'reader of logs', 'sha256').hex()}" for key in keyring.keys.values()
-        ]
-        return keyring
+        self._keyring = load_keyring(Path(self._config.key_file))
+        return self._keyring
+
+    def _derive_secrets(self, purpose: bytes) -> list[str]:
+        """Return a secret for each cluster key. One purpose's secret tells nothing about another's."""
+        return [hmac.digest(key, purpose, "sha256").hex() for key in self._keyring.keys.values()]
 
     def _create_http_server(self) -> HttpServer:
         """Create the server of the status pages; on a gateway, also the API that it serves beside them."""
@@ -362,7 +362,8 @@ class Node:
             require_operator=operators.require,
             drain_mark=self._drain_mark,
             request_voters=self._request_voters,
-            node_credentials=lambda: self._node_credentials,
+            node_credentials=lambda: [f"Node {each}" for each in self._derive_secrets(b"reader of logs")],
+            receipt_keys=lambda: self._derive_secrets(b"receipt of arrival"),
         )
         self._gateway = self._create_gateway_side(context)
         return HttpServer(

@@ -214,6 +214,7 @@ class Gateway:
             self.drain_mark,
             lambda ids: self.request_voters(ids),
             lambda: ["Node older", "Node newer"],
+            lambda: ["older receipts", "newer receipts"],
         )
         self.request_voters = lambda _ids: None
         self.peer = client_of(node_resource(attrs.evolve(self.node_context, view=lambda: a_view(me=1))))

@@ -125,7 +125,7 @@ class Students:
         self._jobs = context.jobs
         self._clock = context.node.clock
         self._offload = context.offload
-        self._list_receipt_keys = context.node.node_credentials
+        self._list_receipt_keys = context.node.receipt_keys
         self._arrivals: WeakKeyDictionary[Request, Moment] = WeakKeyDictionary()
         self.first_arrivals = FirstArrivals(self._clock, context.state_directory)
         self.key = b""

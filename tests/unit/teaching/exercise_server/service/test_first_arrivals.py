@@ -190,6 +190,17 @@ def test_receipt_covers_only_its_student_files_key_and_time_and_gives_one_attemp
     assert read_receipt([""], "work", sign_receipt("", "work", 1.0), KEPT_S + 2) is None
 
 
+def test_credential_that_nodes_send_by_plain_http_signs_no_receipt(world, monkeypatch):
+    overheard = world.gateway.node_context.node_credentials()[-1]
+    with outage(world), monkeypatch.context() as patch:
+        patch.setattr(world.service.students, "_list_receipt_keys", lambda: [overheard])
+        _status, receipt = post(world, ATTEMPTS, WORK, world.first, {"Idempotency-Key": "k"})
+    world.wait(20)
+    replace_gateway(world)
+    assert receipt
+    assert post(world, ATTEMPTS, WORK, world.first, {"Idempotency-Key": "k", RECEIPT: receipt})[0] == 403
+
+
 def test_receipt_outlasts_a_new_cluster_key():
     receipt = sign_receipt("old", "work", 1.0)
     assert [read_receipt(keys, "work", receipt, 2.0) for keys in (["old", "new"], ["new"])] == [1.0, None]
