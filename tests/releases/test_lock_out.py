@@ -16,7 +16,7 @@ from cluster.wire.jobs import Program, Source, UnitTests
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
 from tests.support import postgres
 from tests.support.exam_world import PARTS, build_exam, locate
-from tests.support.exercise_world import describe_publication
+from tests.support.exercise_world import build_version, describe_publication
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.postgres_store import gateway_fixture, lanes_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.releases import LAST
@@ -80,6 +80,19 @@ def test_the_last_release_reads_todays_encoding_of_its_versions_and_of_a_protect
             assert last(f"result = {new} == {old}") is True  # decoding adds protection, and keeps the tests
         job = pack(JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(protected=True))))
         assert last(f"result = records.unpack_spec({job!r}).program.unit_tests.protected") is True
+
+
+@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
+def test_the_last_release_refuses_a_version_whose_test_jars_it_would_give_to_submissions(last):
+    version = build_version()
+    assignment = attrs.evolve(version.rubric.assignment, jars={"cases.jar": b""})
+
+    def decode(**changes):
+        rubric = attrs.evolve(version.rubric, assignment=attrs.evolve(assignment, **changes))
+        return last(f"decode_version({encode_version(attrs.evolve(version, rubric=rubric))!r})")
+
+    assert decode() is None
+    assert "a newer release made it" in decode(test_jars=("cases.jar",))
 
 
 def test_the_last_release_is_locked_out_of_the_store_and_its_backups_until_an_earlier_one_is_restored(
