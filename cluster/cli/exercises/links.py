@@ -117,7 +117,7 @@ def give_links(
         [listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings
     )
     unanswered: list[Change] = []
-    plan = plan_enrolments(listed, known, partial(_ask, changed, unanswered), roster.dropped)
+    plan = plan_enrolments(listed, known, partial(_ask, changed, unanswered), roster.dropped, remembered)
     decided = {at: each for at, each in enumerate(plan.enrolments) if at not in plan.withheld}
     assert listed.id_column is not None  # noqa: S101 (for the type checker: there is a plan)
     students = roster.enrol([*decided.values()], listed.label_column(listed.id_column)) if decided else []
@@ -130,13 +130,7 @@ def give_links(
         sys.stdout.buffer.writelines(encode_rows([["ID", "Name", "Link"], *rows], Dialect()))
         sys.stdout.buffer.flush()
     print_json({"students": [{"id": each, "name": name, "link": link or None} for each, name, link in rows]})
-    warnings = []
-    if remembered and known and plan.added and not listed.is_id_certain:
-        warnings.append(
-            f"{class_list} has neither the {roster.kind}'s ID column `{remembered}` nor any of its IDs: "
-            "check that no student got a second link"
-        )
-    print_advice([_summarize(plan, roster), *plan.warnings, *warnings])
+    print_advice([_summarize(plan, roster), *plan.warnings])
     _warn_of_loopback(roster.page)
     if unanswered:
         _refuse(unanswered, changed)

@@ -22,6 +22,7 @@ from cluster.cli.exercises.teacher_links import hours_option, name_option, print
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
 from cluster.cli.suggestions import Group
+from cluster.errors import ConfigError
 from cluster.formatting import pluralize, shown
 
 
@@ -113,6 +114,11 @@ def offer(directory: Path, gateway: str | None, names: tuple[str, ...]) -> None:
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def delete(target: Target, *, yes: bool) -> None:
     """Delete an exercise with all its submissions."""
+    if yes and target.is_personal:
+        raise ConfigError(
+            "this is one student's link, but `delete` applies to all students: pass the exercise's name, "
+            "or use `exercises erase` for this student"
+        )
     target.warn_of_personal()
     exercise = target.exercise
     if not yes:

@@ -43,14 +43,9 @@ def plan_class(task: PlanClass) -> ClassListPlan:
         return asked.answers.get(key)
 
     try:
-        plan = plan_enrolments(listed, known, ask, task.dropped)
+        plan = plan_enrolments(listed, known, ask, task.dropped, task.id_column)
     except ConfigError as error:
         return ClassListPlan(columns, id_column, warnings=listed.warnings, errors=error.problems)
-    warnings = [*listed.warnings, *plan.warnings]
-    if task.id_column and known and plan.added and not listed.is_id_certain:
-        warnings.append(
-            f"{_NAME} has neither the course's ID column `{task.id_column}` nor any of its IDs: "
-            "check that no student gets a second link"
-        )
+    warnings = (*listed.warnings, *plan.warnings)
     students = tuple(each for at, each in enumerate(plan.enrolments) if at not in plan.withheld)
-    return ClassListPlan(columns, id_column, students, plan.added, tuple(questions), tuple(warnings))
+    return ClassListPlan(columns, id_column, students, plan.added, tuple(questions), warnings)

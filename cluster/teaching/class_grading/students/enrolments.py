@@ -121,15 +121,18 @@ def _read_entries(listed: ClassList, column: int, others: tuple[int, ...] = ()) 
     }
 
 
-def plan_enrolments(listed: ClassList, known: Known, is_same: Judge, dropped: Container[str] = ()) -> Plan:
+def plan_enrolments(
+    listed: ClassList, known: Known, is_same: Judge, dropped: Container[str] = (), remembered: str = ""
+) -> Plan:
     """Match a class list with the students of an exercise.
 
     Args:
         is_same: asks the teacher each question that the gateway needs an answer to.
         dropped: the IDs of the dropped students among `known`.
+        remembered: the exercise's ID column.
 
     Raises:
-        ConfigError: the list has no IDs, or two students have the same.
+        ConfigError: the list has no IDs, two students have the same, or a student might get a second link.
     """
     if (column := listed.id_column) is None:
         raise ConfigError(
@@ -145,6 +148,12 @@ def plan_enrolments(listed: ClassList, known: Known, is_same: Judge, dropped: Co
         )
     if len(entries) > STUDENTS_MAX:
         raise ConfigError(f"{listed.file} has {len(entries)} students: an exercise may have {STUDENTS_MAX}")
+    has_names = listed.name_columns and all(each.name for each in known.values())
+    if remembered and known and not listed.is_id_certain and not has_names:
+        raise ConfigError(
+            f"{listed.file} has neither the ID column `{remembered}` nor any of its IDs, so a known student "
+            f"could get a second link. If all are new, choose the ID column{listed.id_option}"
+        )
     rejected: set[Entry] = set()
     held: set[Entry] = set()
 

@@ -148,9 +148,10 @@ def test_another_id_column_is_remembered_after_confirmation(teacher):
     )
 
 
-def test_list_that_cannot_be_compared_with_the_exercise_gets_a_warning(teacher):
+def test_list_that_cannot_be_compared_with_the_exercise_is_refused(teacher):
     teacher.run("Login\nida\n")
-    assert "neither the exercise's ID column `Login`" in teacher.run("Email\ni@x.test\n").stderr
+    refused = teacher.run("Email\ni@x.test\n")
+    assert (refused.exit_code, "neither the ID column `Login`" in refused.stderr) == (78, True)
 
 
 def test_only_students_without_a_change_get_links_before_confirmation(teacher):

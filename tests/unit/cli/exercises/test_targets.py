@@ -32,11 +32,17 @@ def test_link_for_a_course_is_refused_with_the_way_to_the_link_for_an_exercise(t
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    "command", ["close", "reopen", "change", "change --counts last", "regrade --yes", "delete --yes", "open"]
+    "command", ["close", "reopen", "change", "change --counts last", "regrade --yes", "open"]
 )
 def test_personal_link_names_its_exercise_with_a_warning(teacher, command):
     ran = teacher.command("exercises", *command.split(), f"{teacher.link}#{teacher.world.first}")
     assert "one student's link, but the command applies to the whole exercise" in ran.stderr
+
+
+def test_personal_link_deletes_no_exercise_without_a_question(teacher):
+    ran = teacher.command("exercises", "delete", "--yes", f"{teacher.link}#{teacher.world.first}", status=78)
+    assert "`exercises erase`" in ran.stderr
+    assert len(teacher.list_students()) == 2
 
 
 @pytest.mark.exhaustive

@@ -83,3 +83,15 @@ def test_column_that_has_known_ids_by_chance_is_not_adopted(text, students):
 def test_row_that_may_be_a_note_is_named(text):
     plan = plan_enrolments(read_class_list(text.encode(), "class.csv"), {}, pytest.fail)
     assert plan.warnings == ("class.csv: line 4 (Total: 2) gets a link, but may be a note and no student",)
+
+
+def test_list_with_other_ids_and_no_names_to_compare_needs_its_id_column_chosen():
+    known = {"ann": Enrolled(1, "ann", "Ann Lee", "", False, 1, 0, 1, 1, 1)}
+
+    def plan(text, label=""):
+        listed = adopt_id_column(read_class_list(text.encode(), "class.csv", label), "Login", known)
+        return plan_enrolments(listed, known, pytest.fail, remembered="Login")
+
+    with pytest.raises(ConfigError, match=r"could get a second link.* with --id COLUMN"):
+        plan("Email\nlee@x.test\n")
+    assert plan("Email\nbo@x.test\n", "Email").added == plan("Email,Name\nbo@x.test,Bo Kim\n").added == 1
