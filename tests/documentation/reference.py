@@ -41,7 +41,7 @@ SHARED_FRACTION = 0.25
 
 _HTTP = """This page lists all requests, answers and fields of the HTTP interface. It is made from
 `/openapi.json`. [HTTP interface](http/run.md) explains them with examples. The drop-in interfaces have
-[a page of their own](../use/drop-in/index.md).
+[a page of their own](../use/drop-in/index.md). A body that only names a schema is `application/json`.
 """
 
 _ERRORS = """Each request lists which of these errors it can get. The body is `application/problem+json` of
@@ -121,7 +121,11 @@ def _operation(
 ) -> Iterator[str]:
     yield f"### `{method.upper()} {path}` {{ #{operation['operationId']} }}\n"
     yield f"{operation['summary']}\n"
-    parameters = [*shared, *operation.get("parameters", [])]
+    parameters = [
+        each
+        for each in (*shared, *operation.get("parameters", []))
+        if each["in"] != "path" or _type(each["schema"]) != "string"  # the heading has these
+    ]
     if parameters:
         yield "| parameter | in | type |\n| --- | --- | --- |"
         for parameter in parameters:
@@ -143,7 +147,9 @@ def _operation(
 
 def _content(kind: str, body: Mapping[str, Any]) -> str:
     schema = body.get("schema", {})
-    return f"`{kind}`" + (f" of {_type(schema)}" if "$ref" in schema else "")
+    if "$ref" not in schema:
+        return f"`{kind}`"
+    return _type(schema) if kind == "application/json" else f"`{kind}` of {_type(schema)}"
 
 
 def _schema(
@@ -237,9 +243,9 @@ def _list_commands(
 
 
 def _list_options(context: click.Context) -> list[tuple[str, str]]:
-    """Return the usage and the help of each option, except `--help`."""
+    """Return the usage and the help of each option, except `--help`. Arguments have no help."""
     records = (parameter.get_help_record(context) for parameter in context.command.params)
-    return [record for record in records if record is not None]
+    return [record for record in records if record and record[1]]
 
 
 def _format_options(options: list[tuple[str, str]]) -> str:
