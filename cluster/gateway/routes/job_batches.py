@@ -113,7 +113,7 @@ class ManyJobRoutes:
 
     @route("GET", JOBS, "listJobs", _PAGE, errors=(400, 429, 503), query=_CHOICE | _PAGING)
     async def jobs(self, request: Request) -> Reply:
-        """List your jobs, newest first; without tokens, all jobs."""
+        """List your jobs, newest first; with the owner's token, all jobs."""
         wanted = self._wanted(request, *_PAGING)
         after = argument(request, b"after")
         number = max(1, integer(request, b"limit", PAGE, PAGE_MAX))
