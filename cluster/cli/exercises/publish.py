@@ -78,7 +78,7 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
     is_flag=True,
     help="Run the checks, and list what students would see and what would change, but publish nothing.",
 )
-@click.option("--yes", is_flag=True, help="Do not ask before another task replaces one that has attempts.")
+@click.option("--yes", is_flag=True, help="Let another task replace one that has attempts or kept files.")
 @json_option
 @click.argument("assignment", type=click.Path(path_type=Path, exists=True))
 @pass_source
@@ -295,25 +295,29 @@ def _list_recipients(earlier: Exercise, course: _CourseName) -> list[_Recipients
 def _warn_of_replacement(
     cluster: Exercises, earlier: Exercise, course: _CourseName, version: Version
 ) -> bool:
-    """Warn if a different task replaces one that is in use, and return whether that has attempts."""
+    """Warn if a different task replaces one that is in use; return whether that has attempts or kept files.
+
+    The kept files of an exercise from the teacher's page may be the only copy of its solution.
+    """
     task = describe_task(version)
-    has_attempts = False
+    needs_consent = False
     for each in _list_recipients(earlier, course):
-        if not each.students and not (each.course and len(earlier.courses) > 1 and not course):
-            continue
-        if differences := _compare_tasks(cluster.task(earlier.id, each.course), task):
+        differences = _compare_tasks(cluster.task(earlier.id, each.course), task)
+        is_kept = bool(differences and cluster.kept_files(earlier.id, each.course))
+        is_used = each.students or (each.course and len(earlier.courses) > 1 and not course)
+        if is_kept or (differences and is_used):
             use = (
                 pluralize(each.attempts, "attempt") if each.attempts else pluralize(each.students, "student")
             )
             print_warnings(
                 [
                     f"{each.label} has {use}, and seems to be another task: {'; '.join(differences)}. "
-                    "The new version replaces it, and gets its grades and rules. "
-                    "For a separate exercise, pass another --name"
+                    f"The new version replaces it{' with its kept files' if is_kept else ''}, and gets its "
+                    "grades and rules. For a separate exercise, pass another --name"
                 ]
             )
-            has_attempts = has_attempts or each.attempts > 0
-    return has_attempts
+            needs_consent = needs_consent or is_kept or each.attempts > 0
+    return needs_consent
 
 
 def _compare_tasks(stored: Task, task: Task) -> list[str]:

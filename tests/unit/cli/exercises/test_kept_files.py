@@ -6,6 +6,7 @@ import pytest
 from cluster.cli.exercises.version_options import read_kept_files
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
+from tests.support.exercise_world import build_version
 
 
 @pytest.mark.parametrize(("options", "status"), [((), 404), (("--keep-files",), 200)])
@@ -40,3 +41,14 @@ def test_parent_pom_outside_is_refused_as_it_would_not_be_kept(teacher, tmp_path
     )
     ran = teacher.command("publish", str(tmp_path / "task"), "--name", "twice", "--keep-files", status=78)
     assert "outside the assignment's folder" in ran.stderr
+
+
+def test_another_task_replaces_kept_files_only_after_confirmation(teacher, tmp_path):
+    (tmp_path / "task").mkdir()
+    (tmp_path / "task/README.md").write_text("The only copy")
+    publish = ("publish", str(tmp_path / "task"), "--name", "unused")
+    teacher.command(*publish, "--keep-files")
+    teacher.version = build_version(title="Bank")
+    assert "replaces it with its kept files" in teacher.command(*publish, status=78).stderr
+    assert teacher.exercises.find("unused").version == 1
+    assert "version 2" in teacher.command(*publish, "--yes").stdout
