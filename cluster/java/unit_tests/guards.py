@@ -35,6 +35,7 @@ _GIVE = Hook(Member(_GUARD_CLASS, b"give:(Ljava/lang/Object;)V"), DUP)
 _RECEIVE = Hook(Member(_GUARD_CLASS, b"receive:(Ljava/lang/Object;)V"), DUP, gets_result=True)
 _HAS_OBJECT = re.compile(rb"[^:]+:(?:\(.*\))?[L\[].*")
 """Matches a field with an object, and a method that returns one."""
+_ARRAY_ACCESSES = frozenset({*range(0x2E, 0x36), *range(0x4F, 0x57)})
 _IRETURN = 0xAC
 _ARETURN = 0xB0
 _RETURN = 0xB1
@@ -124,10 +125,17 @@ class _Planner:
         self._reached = set(find_closure(roots, callees.__getitem__))
         has_finalizer = any(b"finalize:()V" in self._read[name].virtual for name in program)
         self._has_threads = has_finalizer or any(
-            _STARTS_THREAD.fullmatch(b".".join(each)) for each in self._calls
+            _STARTS_THREAD.fullmatch(b".".join(each)) for each in self._calls | self._trusted_calls
         )
         self._watches = {name: self._list_watches(name) for name in self._shared}
         self._has_turns = any(self._watches.values())
+        # The top-level classes of the tests that take an object from a guarded class, and may keep it.
+        self._keepers = {
+            name.partition(b"$")[0]
+            for name in (self._of_tests - self._trusted if self._has_turns else ())
+            for owner, signature in self._read[name].members
+            if self._is_shared(owner) and _HAS_OBJECT.fullmatch(signature)
+        }
         types = (
             each for name in self._helpers for each in (*self._list_ancestors(name), b"java/lang/Object")
         )
@@ -139,7 +147,8 @@ class _Planner:
     def edit(self, name: bytes, data: bytes) -> bytes:
         """Return a class with its hooks."""
         is_watched = name not in self._of_tests and (self._has_turns or self._helpers)
-        is_concerned = is_watched or name in self._helpers | self._shared
+        is_keeper = name.partition(b"$")[0] in self._keepers
+        is_concerned = is_watched or is_keeper or name in self._helpers | self._shared
         owners = {owner for owner, _ in self._read[name].members}
         may_receive = name in self._of_tests and not self._givers.isdisjoint(owners)
         if not (is_concerned or may_receive or any(map(self._is_shared, owners))):
@@ -155,7 +164,7 @@ class _Planner:
         if self._has_turns and is_of_program and at.opcode == _IRETURN and at.method in _COMPARISONS:
             hooks.append(_call(b"endComparison"))
         is_of_test = not is_of_program and name not in self._trusted
-        if self._has_turns and is_of_test and at.member and self._is_shared(at.member.owner):
+        if self._has_turns and is_of_test and self._may_use_content(name, at):
             hooks.append(_call(b"startTests"))
         if at.opcode == _ARETURN and is_of_program and at.method.endswith(self._results):
             hooks.append(_GIVE)
@@ -204,6 +213,14 @@ class _Planner:
             hooks.append(_call(b"allowUnchecked", field))
         is_filled = is_covered(field + _INDIRECTLY, self._allowed)
         return [*hooks, _call(b"watchFilled" if is_filled else b"watch", field)]
+
+    def _may_use_content(self, name: bytes, at: Instruction) -> bool:
+        """Whether an instruction of the tests may read or change the content of a guarded field."""
+        if name.partition(b"$")[0] not in self._keepers:
+            return bool(at.member and self._is_shared(at.member.owner))
+        if at.member:
+            return at.member.owner in self._of_tests or at.member.owner not in self._read
+        return at.opcode in _ARRAY_ACCESSES
 
     def _is_from_program(self, at: Instruction) -> bool:
         """Whether an instruction gets an object from a member that the program has or may override."""

@@ -161,7 +161,7 @@ public final class Guard {
         }
     }
 
-    /** Precedes the tests' use of a class with guarded fields. */
+    /** Precedes each instruction with which the tests may use the content of a guarded field. */
     public static void startTests() {
         if (isTurnOfProgram) {
             endTurn(0);
