@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Iterator
+
 import attrs
 from msgspec.structs import replace
 
-from cluster.api.protection import GUARDED
+from cluster.api.protection import GUARDED, is_covered
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
+from cluster.source.usage import find_named_classes
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.java_names import strip_package
-from cluster.teaching.scoring.points.protection import guard_classes, list_students_classes
+from cluster.teaching.scoring.points.protection import Policy, guard_classes, list_students_classes
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.trusted_classes import (
     infer_trusted,
@@ -52,11 +55,29 @@ def withhold_stored_jars(rubric: Rubric) -> Rubric:
         usable.update(*map(jars.list_classes, reflecting))
         found = withhold_jars(assignment, solution, usable)
     causes = (f"{each.cause}: publish again" for each in list_doubts(found.warnings, assignment.settings))
-    notes = [each for each in causes if each not in rubric.warnings]
+    notes = [
+        each for each in (*causes, *_note_reflecting(rubric, jars, reflecting)) if each not in rubric.warnings
+    ]
     if not (found.test_jars or notes):
         return rubric
     assignment = attrs.evolve(assignment, test_jars=found.test_jars)
     return attrs.evolve(rubric, assignment=assignment, warnings=(*rubric.warnings, *notes))
+
+
+def _note_reflecting(rubric: Rubric, jars: Jars, kept: Collection[str]) -> Iterator[str]:
+    """Note each jar that reflects, if release 0.10.0 has opened it to submissions without a setting."""
+    assignment, policy = rubric.assignment, rubric.policy
+    settings = assignment.settings
+    stated = {*settings.trusted, *Policy(settings.protected).allowed}
+    inferred = {*policy.trusted, *policy.allowed} - stated
+    for jar in assignment.jars:
+        classes = {name for name in jars.list_classes(jar) if not is_covered(name, stated)}
+        if jar in kept:
+            is_open = any(find_named_classes(text, classes) for text in assignment.tests.values())
+        else:
+            is_open = not inferred.isdisjoint(classes) and jars.reflects(jar)
+        if is_open:
+            yield f"a submission can use {jar}, which reflects, and may so reach the tests: publish again"
 
 
 def _guard(rubric: Rubric, stand_in: str) -> Rubric:

@@ -22,8 +22,12 @@ from cluster.teaching.scoring.points.helper_classes import (
     list_unit_helpers,
     select_students_code,
 )
-from cluster.teaching.scoring.points.java_names import get_package, strip_package
-from cluster.teaching.scoring.points.trusted_classes import may_have_answers
+from cluster.teaching.scoring.points.java_names import collect_types, get_package, strip_package
+from cluster.teaching.scoring.points.trusted_classes import (
+    REFERENCE_AFFIX,
+    is_named_like_reference,
+    may_have_answers,
+)
 from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _NEVER_TRUSTED = (
@@ -75,6 +79,10 @@ def withhold_jars(assignment: Assignment, solution: Collection[str], usable: Col
     needed.update(name for name in names if name in usable or is_covered(get_package(name), usable))
     tested = {name for source in assignment.sources for name in find_named_classes(source.text, names)}
     secret = {name for name in tested - needed if solution or may_have_answers(assignment, [name])}
+    own = collect_types(select_students_code(assignment, solution))
+    # Libraries have names such as `TypeReference` too, so only a solution of a students' class counts.
+    references = filter(is_named_like_reference, names - needed)
+    secret.update(name for name in references if REFERENCE_AFFIX.sub("", strip_package(name)) in own)
     if not solution or assignment.faulty:  # nothing shows which libraries the students' code needs
         compiled |= names - secret
     # The JDK finds a provider of a service, such as a JDBC driver, although no code names it.
@@ -107,7 +115,7 @@ def _find_needed(
 
 def _doubt_jar(jar: str, secret: list[str]) -> Doubt:
     return Doubt(
-        f"programs need {jar}, so they can call and print {abbreviate(secret)}, which only the tests use",
+        f"programs need {jar}, so they can call and print {abbreviate(secret)}, which no program needs",
         (
             Answer("move the classes with answers into a jar of their own"),
             confirm(f"public {secret[0]}", "these classes have no answers"),

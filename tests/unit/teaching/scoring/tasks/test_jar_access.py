@@ -47,6 +47,31 @@ def test_needed_jar_with_a_class_that_only_the_tests_use_is_a_doubt():
     assert doubt.answers[1].settings == {"confirmed": ["public course.Bag"]}
 
 
+@pytest.mark.parametrize(
+    ("name", "doubts"), [("course/BankSolution", 1), ("solution/Bank", 1), ("course/TypeReference", 0)]
+)
+def test_needed_jar_with_an_unused_solution_is_a_doubt(name, doubts):
+    jars = {"all.jar": make_jar({"course/Queue.class": b"", f"{name}.class": b""})}
+    assignment = attrs.evolve(create_exercise("1"), jars=jars)
+    assert len(withhold_jars(assignment, SOLUTION, []).warnings) == doubts
+
+
+@pytest.mark.parametrize(
+    ("policy", "stated", "notes"),
+    [
+        (Policy(("json.Mapper",)), Settings(), 1),
+        (Policy(True), Settings(), 1),
+        (Policy(True, frozenset({"json"})), Settings(trusted=("json",)), 0),
+    ],
+)
+def test_stored_exercise_notes_a_reflecting_jar_that_its_teacher_has_not_allowed(policy, stated, notes):
+    jars = {"json.jar": make_jar({"json/Mapper.class": b"java/lang/reflect/Field"})}
+    assignment = attrs.evolve(create_exercise("json.Mapper.of()"), jars=jars, settings=stated)
+    rubric = withhold_stored_jars(Rubric(assignment, (), policy=policy, is_from_solution=True))
+    assert ["json.jar" in note for note in rubric.warnings] == [True] * notes
+    assert withhold_stored_jars(rubric) == rubric
+
+
 def test_stored_exercise_withholds_the_jars_without_trusted_classes_and_notes_the_rest():
     policy = Policy(True, frozenset({"course.Queue"}))
     stored = Rubric(create_exercise("Oracle.of(Bag.of())"), (), policy=policy)
