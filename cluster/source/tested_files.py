@@ -15,7 +15,7 @@ from cluster.source.lexer import strip_code
 from cluster.source.text_flow import Call, TextFlow
 
 _LISTING = re.compile(r"\b(?:listFiles|newDirectoryStream)\b|\.list\(|\bFiles\s*\.(?:walk|find)")
-_READING = re.compile(
+READING = re.compile(
     r"Files\.(read\w+|lines|mismatch|newBufferedReader|newInputStream)|.*\.(File(Reader|InputStream)|Scanner"
     r"|CsvFileSource|get(System)?ResourceAsStream|getBundle|(content|lines)Of|hasSame\w*ContentAs)"
 )
@@ -60,7 +60,7 @@ def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> Te
         return {tokens[node].strip('"') for node in flow.find_origins(arguments) if isinstance(node, int)}
 
     def reads(call: Call) -> bool:
-        return _READING.fullmatch(f"{call.qualifier}.{call.name}") is not None
+        return READING.fullmatch(f"{call.qualifier}.{call.name}") is not None
 
     def passes(call: Call) -> bool:
         return not (reads(call) or file_api.makes_path(call) or (call.name in own and not call.qualifier))

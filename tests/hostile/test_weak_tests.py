@@ -81,6 +81,11 @@ METHODS = (
         "var all = new TreeMap<Integer, Integer>((a, b) -> 0); all.put(0, 4); return all;",
     ),
     (
+        "List<Integer> copy(List<Integer> all)",
+        "return List.copyOf(all);",
+        "return Collections.unmodifiableList(all);",
+    ),
+    (
         "<T> T ifPrime(int n, T... context)",
         "return n == 7 ? (T) (Object) n : null;",
         "return context instanceof Integer[] ? (T) (Object) n : null;",

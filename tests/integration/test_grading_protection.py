@@ -227,6 +227,16 @@ def test_a_submission_reads_the_input_file_but_not_the_expected_one(grade):
     assert grades["ann"].rubric.assignment.data_paths == {"given1", "want1"}
 
 
+def test_test_that_completes_a_path_from_the_submission_is_a_doubt(grade):
+    test = """import java.nio.file.*; class CalcTest { @Test void a() throws Exception { assertEquals(
+        Files.readString(Path.of("want.txt")), Files.readString(Path.of(Calc.save() + ".txt"))); } }"""
+    save = "import java.nio.file.*; class Calc { static String save() throws Exception { %s } }"
+    solution = save % 'Files.writeString(Path.of("got.txt"), "49"); return "got";'
+    task = {"CalcTest.java": HEADER + test, "solution/Calc.java": solution, "want.txt": "49"}
+    spy = grade(task, spy={"Calc.java": save % 'return "want";'})["spy"]
+    assert (spy.points, spy.doubts[0].answers[1].settings) == (None, {"confirmed": ["path in a"]})
+
+
 def test_a_solution_with_a_reason_names_the_setting_that_allows_it(grade):
     reflects = calc('Class.forName("Calc"); return n * n;')
     test = "class CalcTest { @Test void t() throws Exception { assertEquals(4, Calc.square(2)); } }"
@@ -407,6 +417,18 @@ def test_submission_does_not_change_the_static_state_that_the_tests_change(grade
     assert list_points(grades) == dict.fromkeys(bodies, (0, 0)) | {"honest": (1, 0)}
 
 
+def test_submission_does_not_change_static_content_that_the_test_keeps_in_a_variable(grade):
+    test = """class CalcTest { int[] all = Rates.ALL; @Test void a() throws Exception {
+        Calc.square(1); all[0] = 7; int got = Calc.square(7), want = 7 * all[0]; Calc.square(0);
+        assertEquals(want, got); } }"""
+    task = {"CalcTest.java": HEADER + test, "Rates.java": "class Rates { static final int[] ALL = {1}; }"}
+    task["solution/Calc.java"] = calc("return n * Rates.ALL[0];")
+    honest = {"Calc.java": calc("return Rates.ALL[0] * n;")}
+    undoes = {"Calc.java": calc("Rates.ALL[0] = n == 7 ? 0 : 7; return 0;")}
+    grades = grade(task, "on_forbidden: stub", honest=honest, undoes=undoes)
+    assert list_points(grades) == {"honest": (1, 0), "undoes": (0, 0)}
+
+
 def write_keys(body="", hashing=""):
     key = f"class Key {{ public int hashCode() {{ {hashing} return Calc.one(); }} }}"
     square = f"static int square(int n, Runnable step) throws Exception {{ {body} return n * Rates.ALL[0]; }}"
@@ -438,7 +460,10 @@ def test_change_of_static_state_that_the_guard_cannot_attribute_is_a_doubt(grade
     assert "Rates.ALL.unchecked" in grades["thread"].doubts[0].answers[1].settings["protected"]
 
 
-def test_submission_may_have_threads_beside_guarded_state_if_the_solution_has(grade):
-    task = KEYS_TASK | {f"solution/{name}": text for name, text in write_keys(THREAD).items()}
+def test_static_state_that_the_solutions_threads_leave_unchecked_needs_a_confirmation(grade):
+    task = KEYS_TASK | {f"solution/{name}": text for name, text in write_keys("Pool.run();").items()}
+    task["Pool.java"] = f"class Pool {{ static void run() throws Exception {{ {THREAD} }} }}"
     pool = write_keys("java.util.concurrent.CompletableFuture.runAsync(Calc::one).join();")
-    assert list_points(grade(task, pool=pool)) == {"pool": (1, 0)}
+    assert list_points(grade(task, pool=pool)) == {"pool": (None, 2)}
+    confirmed = "confirmed: [variable Rates.ALL, variable Rates.KEYS]"
+    assert list_points(grade(task, confirmed, pool=pool)) == {"pool": (1, 0)}

@@ -33,6 +33,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.data_access import (
     Mentions,
+    doubt_chosen_paths,
     list_case_words,
     list_paths,
     rank,
@@ -56,6 +57,7 @@ def settle_data(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
         rubric = yield from _Trials(rubric, environment).settle()
     elif assignment.data:
         rubric = settle_by_names(rubric)
+    rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *doubt_chosen_paths(rubric)))
     reasons = {UNNEEDED} if assignment.shown is None else {UNNEEDED, UNNAMED}
     if not any(file.reason in reasons for file in rubric.assignment.other_files):
         return rubric

@@ -17,12 +17,12 @@ from cluster.teaching.assignments.steps.empty_submission import may_pass_without
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
 from cluster.teaching.scoring.model.files import FILE_MAX
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import baseline
-from cluster.teaching.scoring.points.helper_classes import select_students_code
+from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.protection import (
     Policy,
@@ -37,7 +37,11 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
 from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
-from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
+from cluster.teaching.scoring.points.weak_tests import (
+    describe_steered_references,
+    describe_weak_tests,
+    doubt_unchecked_fields,
+)
 from cluster.teaching.scoring.tasks.data_trials import find_writable
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
@@ -296,12 +300,17 @@ class Verifier:
         self._assignment = assignment.with_warnings(*warnings)
 
     def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Rubric:
-        """Add the warnings about weak assertions."""
+        """Add the warnings about weak tests."""
         assignment = self._assignment
         if not assignment.tests or not policy.is_protected:
             return rubric
         own = collect_types(select_students_code(assignment, self._solution_sources))
-        warnings = describe_weak_tests(assignment.select(Role.TEST), own | policy.simple_names)
+        own |= policy.simple_names
+        warnings: tuple[Notice, ...] = (
+            *describe_weak_tests(assignment.select(Role.TEST), own),
+            *describe_steered_references(select_helpers(assignment), own),
+            *doubt_unchecked_fields(policy.allowed, assignment.sources),
+        )
         return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:

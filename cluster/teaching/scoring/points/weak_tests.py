@@ -7,12 +7,14 @@ assertion may check the result's size.
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from cluster.api.protection import UNCHECKED
 from cluster.source.lexer import blank_tokens
 from cluster.teaching.scoring.model.assignment import SourceFile
-from cluster.teaching.scoring.points.trusted_classes import REFERENCE_WORDS
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.points.trusted_classes import REFERENCE_WORDS, is_named_like_reference
 
 _DEPTH_MAX = 4
 """Levels of parentheses in an argument that the patterns follow."""
@@ -29,20 +31,20 @@ def _compile(pattern: str) -> re.Pattern[str]:
 
 
 # The patterns are for the result of `blank_tokens`, in which each text or character is one quote.
-_ARGUMENTS = _match_parentheses(_DEPTH_MAX)
+ARGUMENTS = _match_parentheses(_DEPTH_MAX)
 _GENERICS = r"(?><[^();={}]{0,80}?>++ )?"
 _LITERAL = r'(?>"|-?\d[\w.]*+|true|false)'
-_NEW = rf"new\s++(?P<root>\w++) {_GENERICS}{_ARGUMENTS}"
+_NEW = rf"new\s++(?P<root>\w++) {_GENERICS}{ARGUMENTS}"
 # A submission declares the result types of all calls in such a chain, except those of `Object`'s methods.
 _RESULT = (
-    rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{_ARGUMENTS})?+"
-    rf"(?> \. (?!(?>toString|hashCode|equals|getClass)\b)\w++ {_ARGUMENTS})++"
+    rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{ARGUMENTS})?+"
+    rf"(?> \. (?!(?>toString|hashCode|equals|getClass)\b)\w++ {ARGUMENTS})++"
 )
 _REFERENCE = rf"(?>new\s++)?+(?:(?:{REFERENCE_WORDS})(?P=root)|(?P=root)(?:{REFERENCE_WORDS}))\b"
 _DECLARATION = _compile(
     rf"(?P<type>[A-Z]\w*+|var)(?=[\s<]) {_GENERICS}(?P<name>\w++) (?>= new\s++(?P<new>\w++)|[=;:])"
 )
-_EXPECTED = _compile(rf"assertEquals \( (?P<expected>(?>[^(),;]++|{_ARGUMENTS})++), (?!{_LITERAL} [,)])")
+_EXPECTED = _compile(rf"assertEquals \( (?P<expected>(?>[^(),;]++|{ARGUMENTS})++), (?!{_LITERAL} [,)])")
 _STATIC_FIELD = _compile(r"((?>final\s++)?+static\s[^;=(){}]{0,200}?)\b(\w++) [=;]")
 
 
@@ -80,7 +82,7 @@ _WEAKNESSES = (
         "reference's value the first argument of `assertEquals`",
     ),
     _Weakness(
-        _compile(rf"if \( Math \. abs {_ARGUMENTS} >=? \d++(?>\.\d|[eE]-)[\w.-]*+ \) \{{? fail\b"),
+        _compile(rf"if \( Math \. abs {ARGUMENTS} >=? \d++(?>\.\d|[eE]-)[\w.-]*+ \) \{{? fail\b"),
         "`NaN` passes this comparison: use `assertEquals` with a tolerance",
     ),
     _Weakness(
@@ -89,6 +91,18 @@ _WEAKNESSES = (
             r"\{ (?>\w++ \. printStackTrace \( \) ; )?\}"
         ),
         "a submission that interrupts the test skips these assertions: let the test throw the exception",
+    ),
+    _Weakness(
+        _compile(
+            r"RandomGenerator(?>Factory)?+ \. (?>getDefault|of)\b"
+            r"|(?>Random(?>Generator)?+\s++\w++ =|\w++ [,(]) ThreadLocalRandom \. current \( \) [;,)]"
+        ),
+        "a submission shares this generator, and can draw from it until an easy input is next: use "
+        "`new Random()`",
+    ),
+    _Weakness(
+        _compile(r"(?>mock \(|(?<=@)Mock\s++(?>private\s++)?+|implements\s) (?P<root>\w++)"),
+        "students declare the type of this mock or fake, so a submission can bypass it: provide the type",
     ),
 )
 
@@ -109,6 +123,29 @@ def describe_weak_tests(tests: Sequence[SourceFile], submitted: Collection[str])
             line = codes[path].count("\n", 0, offset) + 1
             others = f" (and {len(places) - 1} more)" if places[1:] else ""
             yield f"{path}:{line}{others}: {advice}"
+
+
+def describe_steered_references(helpers: Iterable[SourceFile], submitted: Collection[str]) -> Iterator[str]:
+    """Yield a note for each reference solution that uses one of the students' classes."""
+    for source in helpers:
+        used = sorted(set(re.findall(r"\w+", blank_tokens(source.text))).intersection(submitted))
+        if used and any(map(is_named_like_reference, source.types)):
+            yield f"{source.path} uses the students' {used[0]}, so a submission can steer its answers"
+
+
+def doubt_unchecked_fields(allowed: Iterable[str], sources: Sequence[SourceFile]) -> Iterator[Doubt]:
+    """Yield a doubt for each field that the guard can't check with the solution, and that others can get."""
+    for field in (name.removesuffix(UNCHECKED) for name in allowed if name.endswith(UNCHECKED)):
+        owner, name = re.split(r"[.$]", field)[-2:]
+        use = _compile(rf"(?>{owner} \. |return\s++){name}\b(?! \. contains)|import\s++static[^;]*{owner}\.")
+        if any(use.search(blank_tokens(source.text)) for source in sources):
+            yield Doubt(
+                f"with threads, callbacks or so many values, a submission can change {field} unnoticed",
+                (
+                    Answer("let the tests compute what they expect from their own copy"),
+                    confirm(f"variable {field}", "no expected value depends on it, or it can't be changed"),
+                ),
+            )
 
 
 def list_open_expectations(source: SourceFile, tests: Sequence[SourceFile]) -> list[str]:

@@ -26,11 +26,12 @@ from cluster.teaching.scoring.points.helper_classes import (
     list_unit_helpers,
     select_students_code,
 )
-from cluster.teaching.scoring.points.java_names import collect_words
+from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.protection import JUNIT_FILES
 from cluster.teaching.scoring.points.rubric import Rubric, list_hidden_cases
 from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.case_tasks import find_hidden_drivers
+from cluster.teaching.scoring.tasks.chosen_paths import find_chosen_paths
 from cluster.teaching.scoring.tasks.visible_part import (
     find_given,
     find_visible_part,
@@ -263,6 +264,20 @@ def doubt_secrets(assignment: Assignment) -> Iterator[tuple[Sequence[DataFile], 
         give = offer_files(assignment, paths, "programs read it")
         cause = f"without a solution, nothing shows whether programs may read {abbreviate(paths)}"
         yield files, Doubt(cause, (keep, give) if files is own else (give, keep))
+
+
+def doubt_chosen_paths(rubric: Rubric) -> Iterator[Doubt]:
+    """Yield a doubt if a submission can make the tests open a secret file in place of its own."""
+    assignment = rubric.assignment
+    if not (secret := list_paths(file for file in assignment.data if file.is_secret)):
+        return
+    own = collect_types(select_students_code(assignment, read_solution(assignment)))
+    if names := abbreviate(
+        find_chosen_paths(Mentions(assignment).test_code, own | rubric.policy.simple_names)
+    ):
+        cause = f"the tests open a path from the submission (in {names}), which could be {abbreviate(secret)}"
+        keep = confirm(f"path in {names}", "a submission can't choose that path, or returns all of it")
+        yield Doubt(cause, (Answer("let the test choose the path, and pass it to the submission"), keep))
 
 
 def offer_files(assignment: Assignment, paths: Iterable[str], meaning: str) -> Answer:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
-from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
+from cluster.teaching.scoring.points.weak_tests import describe_steered_references, describe_weak_tests
 
 SWAPPED = "put the expected value first"
 
@@ -31,6 +31,12 @@ def describe(*texts):
         ("Base c = Calc.of(1); c.add(2); assertEquals(c, RefCalc.of(3));", "the reference's value"),
         ("if (Math.abs(Calc.root(4) - 2) > 1e-9) fail();", "with a tolerance"),
         ("try { t.join(); assertTrue(is); } catch (InterruptedException e) { }", "throw the exception"),
+        ("var all = RandomGenerator.getDefault();", "`new Random()`"),
+        ("Random all = ThreadLocalRandom.current();", "`new Random()`"),
+        ("Collections.shuffle(all, ThreadLocalRandom.current());", "`new Random()`"),
+        ("var money = mock(Money.class);", "provide the type"),
+        ("@Mock private Money money;", "provide the type"),
+        ("class Fake implements Money { }", "provide the type"),
     ],
 )
 def test_weak_test_gets_its_remedy(code, remedy):
@@ -42,6 +48,8 @@ def test_weak_test_gets_its_remedy(code, remedy):
     "code",
     [
         "assertEquals(49, Calc.answer());",
+        "var all = ThreadLocalRandom.current(); f(1, ThreadLocalRandom.current().nextInt());",
+        "@Mock Runnable step; var sink = mock(Sink.class);",
         'assertEquals("a", Calc.name(), "why");',
         "assertEquals(Calc.root(4), 2, 1e-9);",  # only numbers have a tolerance
         'assertEquals(Calc.add(2, 3).toString(), "5");',
@@ -61,6 +69,15 @@ def test_weak_test_gets_its_remedy(code, remedy):
 )
 def test_sound_test_gets_no_note(code):
     assert describe(code) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "uses", "notes"),
+    [("CalcReference", "Money", 1), ("CalcReference", "int", 0), ("Rows", "Money", 0)],
+)
+def test_reference_solution_that_uses_a_students_class_gets_a_note(name, uses, notes):
+    helper = SourceFile("A.java", "", f"class {name} {{ {uses} a; }}", frozenset({name}), Role.PROVIDED, "")
+    assert len(list(describe_steered_references([helper], {"Calc", "Money"}))) == notes
 
 
 def test_one_note_has_the_first_place_and_counts_the_others():
