@@ -15,6 +15,7 @@ from cluster.java.compile.classfile import (
     Pool,
     beginning,
     read_attributes,
+    read_bootstraps,
     run_steps,
 )
 from cluster.java.compile.references import TEXT_MAX
@@ -90,21 +91,12 @@ def _read_class(cursor: ByteCursor, pool: Pool) -> dict[bytes, MethodCalls]:
             for _name, body in run_steps(read_attributes(cursor, pool, {"Code"})):
                 bodies[signature] = body
     members = {index: Member.read(pool, index) for index in pool.members}
-    targets = dict(_read_lambda_targets(cursor, pool))
+    bootstraps = enumerate(run_steps(read_bootstraps(cursor, pool)))
+    targets = {at: pool.handles[each] for at, given in bootstraps for each in given if each in pool.handles}
     lambdas = {
         site: members[targets[number]] for site, number in pool.call_sites.items() if number in targets
     }
     return {signature: _read_code(body, pool, members, lambdas) for signature, body in bodies.items()}
-
-
-def _read_lambda_targets(cursor: ByteCursor, pool: Pool) -> Iterator[tuple[int, int]]:
-    """Yield the number of each bootstrap method that gets a method handle, and the handle's member."""
-    for _name, table in run_steps(read_attributes(cursor, pool, {"BootstrapMethods"})):
-        for number in range(table.u2()):
-            table.take(2)
-            for (argument,) in struct.iter_unpack(">H", table.take(2 * table.u2())):
-                if argument in pool.handles:
-                    yield number, pool.handles[argument]
 
 
 def _read_code(

@@ -263,7 +263,7 @@ def parsing(data: bytes) -> Generator[None, None, ClassFile]:
     cursor.take(2 * cursor.u2())
     for _ in range(cursor.u2()):
         cursor.take(6)
-        yield from _skipping_attributes(cursor)
+        yield from read_attributes(cursor, pool, ())
     methods: list[Method] = []
     for _ in range(cursor.u2()):
         method = yield from _method(cursor, pool)
@@ -302,24 +302,25 @@ def read_attributes(
     return found
 
 
+def read_bootstraps(cursor: ByteCursor, pool: Pool) -> Generator[None, None, list[list[int]]]:
+    """Read the attributes of a class; the result has the constants that each bootstrap method gets."""
+    bootstraps = []
+    for _, body in (yield from read_attributes(cursor, pool, ("BootstrapMethods",))):
+        for _ in range(body.u2()):
+            body.u2()
+            bootstraps.append([body.u2() for _ in range(body.u2())])
+            if body.pauses():
+                yield
+    return bootstraps
+
+
 def _method(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Method | None]:
     """Read the next method; the result is None if its name is irrelevant for entry points."""
     flags, name, descriptor = struct.unpack(">HHH", cursor.take(6))
-    yield from _skipping_attributes(cursor)
+    yield from read_attributes(cursor, pool, ())
     if name not in pool.texts or descriptor not in pool.texts:
         raise MalformedClass("no such text")
     return Method(flags, pool.text(name), pool.text(descriptor)) if pool.texts[name] in _NAMED else None
-
-
-def _skipping_attributes(cursor: ByteCursor) -> Generator[None, None, None]:
-    """Skip the attributes of a field or a method, which counts as one part itself."""
-    if cursor.pauses():
-        yield
-    for _ in range(cursor.u2()):
-        cursor.take(2)
-        cursor.take(cursor.u4())
-        if cursor.pauses():
-            yield
 
 
 def _class_attributes(cursor: ByteCursor, pool: Pool, this: str) -> Generator[None, None, tuple[bool, str]]:
@@ -330,13 +331,7 @@ def _class_attributes(cursor: ByteCursor, pool: Pool, this: str) -> Generator[No
     nested = False
     source = ""
     seen: set[str] = set()
-    for _ in range(cursor.u2()):
-        name = pool.text(cursor.u2())
-        body = ByteCursor(cursor.take(cursor.u4()))
-        if cursor.pauses():
-            yield
-        if name not in {"InnerClasses", "SourceFile"}:
-            continue
+    for name, body in (yield from read_attributes(cursor, pool, ("InnerClasses", "SourceFile"))):
         if name in seen:
             raise MalformedClass(f"two attributes {name}")
         seen.add(name)

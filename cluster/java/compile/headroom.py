@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.backoff import increase_backoff
+from cluster.timer import Timer
 
 SPARE_AFTER_S = 10.0
 """Delay between the first compilation and the start of a spare: the first programs take priority."""
@@ -31,32 +32,28 @@ class Headroom:
     def __init__(
         self, clock: IReactorTime, is_idle: Callable[[], bool], on_change: Callable[[], None]
     ) -> None:
-        self._clock = clock
         self._is_idle = is_idle
         self._on_change = on_change
         self._idle_s = SPARE_IDLE_S
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self.spares = 0
 
     def record_use(self) -> None:
         """Ask for a spare soon, or keep it for longer."""
-        if self._timer is None:
-            self._timer = self._clock.callLater(SPARE_AFTER_S, self._begin)
-        elif self.spares:
-            self._timer.reset(self._idle_s)
+        if self.spares:
+            self._timer.set(self._idle_s, self._end_if_idle)
+        elif not self._timer.is_set:
+            self._timer.set(SPARE_AFTER_S, self._begin)
 
     def require(self) -> None:
         """Ask for a spare at once."""
         if not self.spares:
-            self.release()
             self.spares = 1
-            self._timer = self._clock.callLater(self._idle_s, self._end_if_idle)
+            self.record_use()
 
     def release(self) -> None:
         """Ask for no spare until the next use."""
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None
+        self._timer.cancel()
         self.spares = 0
 
     def _begin(self) -> None:
@@ -65,7 +62,7 @@ class Headroom:
 
     def _end_if_idle(self) -> None:
         if not self._is_idle():
-            self._timer = self._clock.callLater(self._idle_s, self._end_if_idle)
+            self.record_use()
             return
         self._idle_s = increase_backoff(self._idle_s, max_s=SPARE_IDLE_MAX_S)
         self.release()

@@ -8,24 +8,21 @@ from collections.abc import Callable, Generator, Iterator
 
 import attrs
 
-from cluster.java.compile.classfile import ByteCursor, MalformedClass, Pool, beginning, read_attributes
+from cluster.java.compile.bytecode import list_targets, split_code
+from cluster.java.compile.classfile import (
+    ByteCursor,
+    MalformedClass,
+    Pool,
+    beginning,
+    read_attributes,
+    read_bootstraps,
+    run_steps,
+)
 
 _LDC = 0x12
-_IINC = 0x84
-_TABLESWITCH = 0xAA
-_LOOKUPSWITCH = 0xAB
-_WIDE = 0xC4
 _LDC_W = 0x13
-_GOTO_W = 0xC8
-_JUMPS = frozenset({*range(0x99, 0xA8), 0xC6, 0xC7, _GOTO_W})
 _WITH_CONSTANT = frozenset({_LDC_W, 0x14, *range(0xB2, 0xBC), 0xBD, 0xC0, 0xC1, 0xC5})
 """Instructions whose first two operand bytes are an index of the constant pool."""
-_OPERAND_BYTES = {
-    **dict.fromkeys((0x10, _LDC, *range(0x15, 0x1A), *range(0x36, 0x3B), 0xA9, 0xBC), 1),
-    **dict.fromkeys((0x11, _IINC, *range(0x99, 0xA9), 0xC6, 0xC7, *_WITH_CONSTANT), 2),
-    0xC5: 3,
-    **dict.fromkeys((0xB9, 0xBA, 0xC8, 0xC9), 4),
-}
 
 
 @attrs.frozen
@@ -79,8 +76,7 @@ def renumber_lines(data: bytes, translate: Callable[[int], int]) -> bytes:
     """
     cursor = ByteCursor(data)
     pool = Pool()
-    for _step in beginning(cursor, pool):
-        pass
+    run_steps(beginning(cursor, pool))
     cursor.take(6)
     cursor.take(2 * cursor.u2())
     changed = bytearray(data)
@@ -121,13 +117,7 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
             for _, body in (yield from read_attributes(cursor, pool, ("Code",))):
                 method = pool.text(name)
                 methods.setdefault(method, (yield from _read_code(body, pool, method, constants)))
-    bootstraps = []
-    for _, body in (yield from read_attributes(cursor, pool, ("BootstrapMethods",))):
-        for _ in range(body.u2()):
-            body.u2()
-            bootstraps.append([body.u2() for _ in range(body.u2())])
-            if body.pauses():
-                yield
+    bootstraps = yield from read_bootstraps(cursor, pool)
     uses: dict[str, list[Place]] = {}
     for line, method, index, preceding, last in sorted(constants):
         arguments = bootstraps[pool.call_sites[index]] if index in pool.call_sites else [index]
@@ -159,35 +149,19 @@ def _read_code(
     for _, entries in (yield from read_attributes(body, pool, ("LineNumberTable",))):
         table += struct.iter_unpack(">HH", entries.take(4 * entries.u2()))
     table.sort()
-    offset = literals = last = 0
+    literals = last = 0
     targets = set()  # javac jumps backwards only between statements
-    while offset < len(code):
-        opcode = code[offset]
+    for offset, instruction in split_code(code):
+        opcode = instruction[0]
         if offset in targets:
             literals = 0
-        if opcode in _JUMPS:
-            distance = code[offset + 1 : offset + (5 if opcode == _GOTO_W else 3)]
-            targets.add(offset + int.from_bytes(distance, "big", signed=True))
+        targets.update(list_targets(instruction, offset))
         if opcode == _LDC or opcode in _WITH_CONSTANT:
-            index = int.from_bytes(code[offset + 1 : offset + (2 if opcode == _LDC else 3)], "big")
+            index = int.from_bytes(instruction[1:3])
             line = table[bisect_right(table, offset, key=lambda entry: entry[0]) - 1][1]
             constants.add((line, method, index, literals, last if literals else 0))
             last = index
         literals = literals + 1 if opcode in {_LDC, _LDC_W} else 0
-        offset = _skip_instruction(code, offset)
         if body.pauses():
             yield
     return min((line for _, line in table[1:]), default=0)
-
-
-def _skip_instruction(code: bytes, offset: int) -> int:
-    opcode = code[offset]
-    aligned = (offset + 4) // 4 * 4
-    if opcode == _TABLESWITCH:
-        low, high = struct.unpack_from(">ii", code, aligned + 4)
-        return aligned + 12 + 4 * max(int(high - low) + 1, 0)
-    if opcode == _LOOKUPSWITCH:
-        return aligned + 8 + 8 * int(struct.unpack_from(">I", code, aligned + 4)[0])
-    if opcode == _WIDE:
-        return offset + (6 if code[offset + 1] == _IINC else 4)
-    return offset + 1 + _OPERAND_BYTES.get(opcode, 0)

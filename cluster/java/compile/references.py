@@ -17,6 +17,7 @@ from cluster.java.compile.classfile import (
     Pool,
     beginning,
     decode_text,
+    run_steps,
 )
 
 TEXT_MAX = 512
@@ -104,8 +105,7 @@ def read_superclass(data: bytes) -> str:
     """
     cursor = ByteCursor(data)
     pool = Pool()
-    for _ in beginning(cursor, pool):
-        pass
+    run_steps(beginning(cursor, pool))
     cursor.take(4)
     return pool.class_name(cursor.u2()).replace(".", "/")
 

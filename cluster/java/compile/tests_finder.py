@@ -24,6 +24,7 @@ from cluster.java.compile.classfile import (
     read_attributes,
 )
 from cluster.source.junit_marks import JUNIT3_PREFIX, may_mark_test
+from cluster.source.usage import find_closure
 
 _NESTED = "org.junit.jupiter.api.Nested"
 _SUITES = frozenset({"org.junit.runner.RunWith", "org.junit.platform.suite.api.Suite"})
@@ -281,12 +282,9 @@ class _Program:
     def _marks_test(self, annotation: str) -> bool:
         """Whether methods with this annotation are tests; one of the program's own may have another."""
         if annotation not in self._marks:
-            names = [annotation]
-            seen = {annotation}
-            for name in names:
-                own = self._by_name.get(name)
-                names += own.annotations - seen if own else ()
-                seen.update(names[len(seen) :])
+            names = find_closure(
+                [annotation], lambda name: self._by_name[name].annotations if name in self._by_name else ()
+            )
             foreign = (name for name in names if name not in self._by_name and name != _TESTNG)
             others = (name.rpartition(".")[2] for name in foreign)
             self._marks[annotation] = any(map(may_mark_test, others))

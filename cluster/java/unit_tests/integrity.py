@@ -29,6 +29,7 @@ from cluster.java.unit_tests.own_members import OwnMembers
 from cluster.java.unit_tests.safe_api import OF_OBJECT, find_rule, find_trace_reader, is_harmless_call
 from cluster.java.vm.protocol import CompilerResponse, Tie
 from cluster.java.windows.screen_api import is_dialog
+from cluster.source.usage import find_closure
 from cluster.wire.jobs import OTHER_PLACES_MAX, SourceLine, Unverified, UnverifiedKind
 
 REASONS_MAX = 50
@@ -491,13 +492,7 @@ class _Scan:
 
 
 def _reach(start: set[str], edges: Mapping[str, Sequence[str]]) -> set[str]:
-    reached = set(start)
-    pending = list(start)
-    for name in pending:
-        new = set(edges.get(name, ())) - reached
-        reached |= new
-        pending += new
-    return reached
+    return set(find_closure(start, lambda name: edges.get(name, ())))
 
 
 def _create_use(user: str, owner: bytes, member: bytes, api_owner: str) -> _Use:
