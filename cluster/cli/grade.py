@@ -46,8 +46,7 @@ from cluster.teaching.scoring.model.doubts import list_notes
 from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.points.case_inputs import describe_input
-from cluster.teaching.scoring.points.case_outputs import describe_expected
+from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.gate import collect_doubts, require_certainty
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.prompt_hints import guess_prompts

@@ -5,6 +5,7 @@ A link alone never publishes a source, a test or its data: a README for colleagu
 
 from __future__ import annotations
 
+import os
 import posixpath
 import re
 from collections.abc import Iterator, Mapping
@@ -16,7 +17,6 @@ from cluster.formatting import abbreviate
 from cluster.limits import MIB
 from cluster.projects.named_paths import check_named_path
 from cluster.teaching.assignments.statement_files import HANDOUTS, IMAGES, Statement
-from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import Case, Role
 from cluster.teaching.scoring.model.files import Unreadable
@@ -26,7 +26,7 @@ from cluster.teaching.scoring.published.version import Version
 from cluster.teaching.scoring.statement.attachments import detect_image_type
 from cluster.teaching.scoring.statement.parser import remove_comments
 from cluster.teaching.scoring.statement.renderer import render_statement
-from cluster.text_files import json_of
+from cluster.text_files import decode_source, json_of
 
 ATTACHMENTS_MAX = 200
 ATTACHMENTS_BYTES_MAX = 16 * MIB
@@ -92,11 +92,7 @@ class _Selector:
         self._declared = _list_declared(rubric)
 
     def read(self, path: str, *, is_image: bool) -> bytes:
-        """Return the content of a file by its path in the assignment.
-
-        Raises:
-            _Withheld, Unreadable: students must not get it, or can't.
-        """
+        """Return a file's content by its path in the assignment, or raise `_Withheld` or `Unreadable`."""
         content = self._visible.get(composed(path))
         if content is None:
             content = self._read_other(path, is_image=is_image)
@@ -124,20 +120,16 @@ class _Selector:
             raise _Withheld("only images and documents, such as PDF files, are published")
         content = entry_of(file).read()
         if folded.endswith(".md") and b"<!--" in content:
-            return remove_comments(source_text(path, content, []), []).encode()
+            return remove_comments(decode_source(content).text, []).encode()
         return content
 
     def _find_file(self, path: str) -> Path:
         file = self._folder / path
         if path.partition("/")[0] == ".." or not file.is_relative_to(self._folder):
             raise _Withheld("it is outside the assignment's folder; copy it there")
-        try:
-            is_file = file.is_file()
-            if file.is_dir():
-                raise _Withheld("it is a folder; link to its files instead")
-        except OSError:  # the name is too long
-            is_file = False
-        if not is_file:
+        if os.path.isdir(file):  # unlike `Path.is_dir`, also for a name that is too long
+            raise _Withheld("it is a folder; link to its files instead")
+        if not os.path.isfile(file):
             raise _Withheld("there is no such file")
         if file.resolve() != file:
             raise _Withheld("a symbolic link may lead to any file; replace it by a copy")

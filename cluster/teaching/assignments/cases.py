@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
-from posixpath import dirname
+from posixpath import basename, dirname
 from typing import Literal
 
 import attrs
@@ -30,13 +30,13 @@ from cluster.projects.case_files import (
 from cluster.projects.data_files import NamedPaths, list_words
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path
-from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, ProvidedFiles, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.tasks.call_sources import is_balanced
+from cluster.text_files import decode_source
 
 
 def list_calls(settings: Settings) -> list[str]:
@@ -46,10 +46,7 @@ def list_calls(settings: Settings) -> list[str]:
 
 def list_input_words(cases: Iterable[Case]) -> set[str]:
     """Return the arguments of some tests, and the lines and words with which their inputs begin."""
-    words: set[str] = set()
-    for case in cases:
-        words.update(case.args, list_words(case.stdin))
-    return words
+    return {word for case in cases for word in (*case.args, *list_words(case.stdin))}
 
 
 def describe_case_file(kind: Literal["input", "output"], test: str) -> str:
@@ -93,7 +90,7 @@ def read_judge(
         near = difflib.get_close_matches(name, [each for each in paths if each.endswith(ENDING)], 1)
         hint = f": did you mean {near[0]}?" if near else ""
         raise SettingError(role, f"`{name}` is no Java source{hint}")
-    texts = {path: source_text(path, read(path), []) for path in own if path.endswith(ENDING)}
+    texts = {path: decode_source(read(path)).text for path in own if path.endswith(ENDING)}
     return ProvidedFiles(
         {expected_path(read_declarations(text), path): text for path, text in texts.items()},
         {path.removeprefix(f"{name}/"): read(path) for path in own if path not in texts},
@@ -106,10 +103,8 @@ def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "")
     Args:
         subject: that of the doubt, if it would stand although the tests have no points.
     """
-    change = {
-        "points": dict.fromkeys(map(glob.escape, names), 0),
-        **(confirm(subject, "").settings if subject else {}),
-    }
+    confirmed = confirm(subject, "").settings if subject else {}
+    change = {"points": dict.fromkeys(map(glob.escape, names), 0), **confirmed}
     return [] if settings.groups else [Omission("Give no points for that", change)]
 
 
@@ -138,7 +133,12 @@ class CaseReader:
         self._literals = solution_literals or ()
         self._strays: list[str] = []
         self.warnings: list[Notice] = []
-        if not self._has_solution and (key := self._find_setting_for_solution()):
+        needs_solution = {
+            "calls": settings.calls,
+            "tests": any(test.call for test in settings.tests),
+            "expected": settings.expected == "solution",
+        }
+        if not self._has_solution and (key := next(filter(needs_solution.get, needs_solution), "")):
             raise SettingError(
                 key, "it takes the outputs from your solution: put that into the folder `solution`"
             )
@@ -151,13 +151,17 @@ class CaseReader:
         """
         settings = self._settings
         paths = [path for path in paths if not self._is_rare_data(path)]
-        written = settings.named_output_paths
+        written = set(settings.output_paths).difference(settings.output_arguments)
         match = partial(self._match, has_other_tests=has_other_tests)
         has_inline_tests = any(not test.call for test in settings.tests) and not settings.input_file
         paths = drop_written(paths, written, match, has_other_tests=has_inline_tests)
         pairs = match(paths)
         if len(pairs) > 1 and not self._has_solution:  # a solution's run shows whether it is a valid test
-            self.warnings += [self._doubt_written(pair) for pair in pairs if pair.output in written]
+            for pair in (each for each in pairs if each.output in written):
+                subject = f"{pair.output} is an expected output"
+                cause = f"{pair.output} is the expected output for {pair.input}, but a run may have left it"
+                keep = confirm(subject, "The two are a test")
+                self.warnings.append(Doubt(cause, (*offer_no_points(settings, [pair.name], subject), keep)))
         is_beside_tests = self._has_solution and (pairs or list_calls(settings))
         self._strays = [
             path
@@ -189,13 +193,6 @@ class CaseReader:
             path for path in paths if path not in taken and has_input_name(path) and not self._is_data(path)
         ]
 
-    def _doubt_written(self, pair: Pair) -> Doubt:
-        subject = f"{pair.output} is an expected output"
-        return Doubt(
-            f"{pair.output} is the expected output for {pair.input}, but a run may have left it",
-            (*offer_no_points(self._settings, [pair.name], subject), confirm(subject, "The two are a test")),
-        )
-
     def report_unused(self, literals: Collection[str]) -> None:
         """Doubt the files that are named like inputs, and that neither a test nor one of `literals` has.
 
@@ -208,9 +205,8 @@ class CaseReader:
             if self._has_solution:
                 as_test = Answer("It is a test, and the solution defines its output", {"inputs": unused})
             answers = (confirm(f"no test has {' '.join(unused)}", "It is no test", Omission), as_test)
-            self.warnings.append(
-                Doubt(f"{abbreviate(unused)} is named like an input, and has no output", answers)
-            )
+            cause = f"{abbreviate(unused)} is named like an input, and has no output"
+            self.warnings.append(Doubt(cause, answers))
 
     def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
         """Return the test of an input file. `read` returns the content of each of its files.
@@ -241,11 +237,8 @@ class CaseReader:
             )
         case = self._add_outputs(case, {path: read(name) for path, name in files.items()})
         if case.is_derived and not self._has_solution:
-            lacking = (
-                name_expected_file(pair.input, each.path)
-                for each in case.output_files
-                if each.expected is None
-            )
+            missing = (each.path for each in case.output_files if each.expected is None)
+            lacking = (name_expected_file(pair.input, path) for path in missing)
             raise SettingError(
                 "output_file",
                 f"test {pair.name} lacks an expected output: add {next(lacking, 'its .out file')}, or put "
@@ -280,14 +273,9 @@ class CaseReader:
             ConfigError: names are ambiguous, or a setting fits no test.
         """
         settings = self._settings
-        cases = list(from_files)
-        cases += (
-            self._read_inline(test, number) for number, test in enumerate(settings.tests, len(cases) + 1)
-        )
-        cases += (
-            self._read_inline(InlineTest(f"call {number}", call=text), number)
-            for number, text in enumerate(settings.calls, 1)
-        )
+        calls = (InlineTest(f"call {number}", call=text) for number, text in enumerate(settings.calls, 1))
+        inline = enumerate((*settings.tests, *calls), len(from_files) + 1)
+        cases = [*from_files, *(self._read_inline(test, number) for number, test in inline)]
         if duplicates := sorted(name for name, count in Counter(c.name for c in cases).items() if count > 1):
             raise ConfigError(f"several tests have the same name: {', '.join(duplicates)}")
         if settings.input_file and not from_files:
@@ -305,15 +293,6 @@ class CaseReader:
         contains = settings.comparison.mode == "contains"
         return tuple(attrs.evolve(case, contains=contains) for case in self._assign_main_classes(cases))
 
-    def _find_setting_for_solution(self) -> str:
-        settings = self._settings
-        needs = {
-            "calls": bool(settings.calls),
-            "tests": any(test.call for test in settings.tests),
-            "expected": settings.expected == "solution",
-        }
-        return next((key for key, is_set in needs.items() if is_set), "")
-
     def _is_rare_data(self, path: str) -> bool:
         """Whether a file such as `1.exp` is no expected output, because the solution may open it."""
         extension = path.rpartition(".")[2]
@@ -322,9 +301,7 @@ class CaseReader:
         return self._is_data(path) or f".{extension}" in self._literals
 
     def _is_data(self, path: str) -> bool:
-        return path.rpartition("/")[2] in self._data_names or matches_pattern(
-            path, self._settings.files or ()
-        )
+        return basename(path) in self._data_names or matches_pattern(path, self._settings.files or ())
 
     def _read_inline(self, test: InlineTest, number: int) -> Case:
         if test.call and not is_balanced(test.call):
@@ -334,10 +311,8 @@ class CaseReader:
                 "single quotes if it has `: ` or ` #`",
             )
         expected = None if isinstance(test.expected, UnsetType) else test.expected.encode()
-        stated = self._settings.expected
-        takes_output = stated == "solution" or (
-            stated is UNSET and self._has_solution and not self._is_judged
-        )
+        default = "solution" if self._has_solution and not self._is_judged else "any"
+        takes_output = (self._settings.expected or default) == "solution"
         case = Case(
             test.name or str(number),
             test.args,

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import posixpath
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from pathlib import Path
+from posixpath import basename
 
 import attrs
 from msgspec import UNSET
@@ -40,11 +40,8 @@ def place_data(assignment: Assignment, shown: Collection[str]) -> Assignment:
         secret = [file for file in others if not file.replaceable and (lists or rank(mentions.tests, file))]
         left_out = {file: "not in `files`" for file in others if file not in secret}
         return restrict(assignment, secret=secret, left_out=left_out)
-    code = [
-        *mentions.test_code,
-        *mentions.program_code,
-        *(case.call.text for case in assignment.cases if case.call),
-    ]
+    calls = (case.call.text for case in assignment.cases if case.call)
+    code = [*mentions.test_code, *mentions.program_code, *calls]
     has_trials = bool(assignment.solution and (assignment.tests or assignment.cases))
     if lists or (has_trials and may_open_files(assignment, code)):
         return assignment
@@ -52,14 +49,11 @@ def place_data(assignment: Assignment, shown: Collection[str]) -> Assignment:
     if needed and lists_top_folder(mentions.program_code):
         return assignment
     # A list of files, or a property in the build, names further files.
-    texts = [
-        *(file.content for file in needed),
-        *(Path(file).read_bytes() for file in assignment.build_files),
-    ]
-    words = {posixpath.basename(word) for text in texts for word in list_words(text)}
-    others = [
-        file for file in assignment.data if file not in needed and posixpath.basename(file.path) not in words
-    ]
+    builds = (Path(file).read_bytes() for file in assignment.build_files)
+    words = {
+        basename(word) for text in (*(file.content for file in needed), *builds) for word in list_words(text)
+    }
+    others = [file for file in assignment.data if file not in needed and basename(file.path) not in words]
     return restrict(assignment, left_out=dict.fromkeys(others, UNNEEDED if has_trials else UNNAMED))
 
 
@@ -71,11 +65,8 @@ def may_open_files(assignment: Assignment, code: Collection[str]) -> bool:
 
 def _is_named(assignment: Assignment, mentions: Mentions, file: DataFile) -> bool:
     is_resource = len(file.paths) > 1 and assignment.layout != PLAIN  # a library may read it unasked
-    return (
-        is_resource
-        or mentions.is_declared(file)
-        or bool(rank(mentions.tests, file) or rank(mentions.program, file))
-    )
+    is_mentioned = mentions.is_declared(file) or rank(mentions.tests, file) or rank(mentions.program, file)
+    return is_resource or bool(is_mentioned)
 
 
 def _add_named_paths(assignment: Assignment) -> Assignment:
@@ -86,13 +77,13 @@ def _add_named_paths(assignment: Assignment) -> Assignment:
     named = NamedPaths.in_code(code, assignment.data_paths, words)
     by_name = defaultdict(list)
     for found in filter(None, map(_RELATIVE.fullmatch, sorted(collect_literals(code) | words))):
-        by_name[posixpath.basename(found[0]).lower()].append(found[1] or found[2])  # Windows ignores the case
+        by_name[basename(found[0]).lower()].append(found[1] or found[2])  # Windows ignores the case
     packages = {read_declarations(text).folder for text in code if "getResource" in text}
     candidates = defaultdict(list)
     for file in assignment.data:
         relative = {path.removeprefix(package) for path in file.paths for package in ("", *packages)}
         if not any(named.find_folder(path) or _is_reached(named, path) for path in relative):
-            spelled = by_name[posixpath.basename(file.path).lower()]
+            spelled = by_name[basename(file.path).lower()]
             computed = (path for path in _shorten(file.module_path) if _is_reached(named, path))
             if target := next(iter(spelled), None) or next(computed, None):
                 candidates[file.module, target].append(file)

@@ -38,7 +38,7 @@ from cluster.teaching.assignments.listed_files import settle_overlaps
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_package, read_package
 from cluster.teaching.assignments.packages.overrides import read_overrides
-from cluster.teaching.scoring.files.contents import INVALID_PATH, contents_of, is_valid_path, source_text
+from cluster.teaching.scoring.files.contents import INVALID_PATH, contents_of, is_valid_path
 from cluster.teaching.scoring.files.encodings import doubt_teachers_encoding
 from cluster.teaching.scoring.files.trees import entry_of, is_archive, tree_of
 from cluster.teaching.scoring.model.assignment import (
@@ -56,7 +56,7 @@ from cluster.teaching.scoring.model.assignment import (
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
-from cluster.teaching.scoring.model.settings import Settings, find_settings_file, read_settings
+from cluster.teaching.scoring.model.settings import FILE, Settings, find_settings_file, read_settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.parts.faulty.folder import (
     check_unread,
@@ -83,7 +83,8 @@ _RESERVED_FOLDERS = (
 """Folders, in lower case, that are not part of the tests. Packages and resources may have these names."""
 
 _NESTED_SOLUTION = re.compile(r"(src/main/java/(?:[^/]+/)*solution)/")
-_SETTING = "assignment.yml"
+_LISTS_BY_ROLE = {"test_files": Role.TEST, "provided_files": Role.PROVIDED, "student_files": Role.STUDENT}
+"""The settings that give sources a role. The first that matches counts."""
 
 
 def read_assignment(
@@ -120,9 +121,8 @@ def read_assignment(
 def read_stated_settings(source: Path) -> Settings:
     """Return only the assignment.yml of a folder or a problem package, without its warnings."""
     if is_package(source):
-        return read_overrides(list_files(source), []) or Settings()
-    name = find_settings_file(path.name for path in source.glob("*") if path.is_file())
-    if not name:
+        return read_overrides(list_files(source), [])
+    if not (name := find_settings_file(path.name for path in source.glob("*") if path.is_file())):
         return Settings()
     try:
         return read_settings(entry_of(source / name).read(), f"{source.name}/{name}")
@@ -169,13 +169,10 @@ class _Parser:
         self._has_test_root = any(path.startswith(self._layout.test_roots) for path in self._remaining)
 
     def read(self) -> Assignment:
-        """Return the model."""
         layout = self._layout
         unread = check_unread(self._remaining)
-        for cause in describe_skipped_paths(self._folder, self._is_wanted):
-            unread.append(
-                Doubt(cause, (Answer("Copy the files there, or list the paths under `leave_out`"),))
-            )
+        copy = Answer("Copy the files there, or list the paths under `leave_out`")
+        unread += (Doubt(cause, (copy,)) for cause in describe_skipped_paths(self._folder, self._is_wanted))
         unread += self._doubt_nested_solution()
         sources = self._take_sources()
         faulty, ignored = read_versions(self._faulty, self._solution, self._settings, self._error)
@@ -190,9 +187,8 @@ class _Parser:
         entries = dict(self._remaining)
         self._drop_unused(literals, named)
         has_other_tests = has_tests or bool(faulty or classroom.cases)
-        cases = classroom.add_cases(
-            self._take_cases(literals, has_tests=has_tests, has_other_tests=has_other_tests)
-        )
+        cases = self._take_cases(literals, has_tests=has_tests, has_other_tests=has_other_tests)
+        cases = classroom.add_cases(cases)
         if not cases and not has_tests and faulty:
             sources = tuple(map(_provide, sources))
         elif not cases and not has_tests:
@@ -235,13 +231,12 @@ class _Parser:
 
     def _doubt_nested_solution(self) -> Iterator[Doubt]:
         """The sources of a folder `solution` are ignored unless it is their package."""
-        for path in self._remaining if not self._solution else ():
-            if path.endswith(ENDING) and (found := _NESTED_SOLUTION.match(path)):
-                text = source_text(path, self._remaining[path].read(), [])
-                if "solution" not in read_declarations(text).package.split("."):
-                    take = Answer("it is the solution", {"solution": found[1]})
-                    drop = Answer("it is not", {"leave_out": [found[1]]})
-                    yield Doubt(f"{found[1]} is ignored, because it is not at the top", (take, drop))
+        for path, file in () if self._solution else self._remaining.items():
+            found = _NESTED_SOLUTION.match(path) if path.endswith(ENDING) else None
+            if found and "solution" not in read_declarations(file.read_source()).package.split("."):
+                take = Answer("it is the solution", {"solution": found[1]})
+                drop = Answer("it is not", {"leave_out": [found[1]]})
+                yield Doubt(f"{found[1]} is ignored, because it is not at the top", (take, drop))
 
     def _suggest_tests(self) -> str:
         """Offer `inputs` only if the solution can do with one file for each test."""
@@ -253,8 +248,7 @@ class _Parser:
         )
 
     def _read_solution(self) -> list[str]:
-        sources = [file for file in self._solution if file.name.endswith(ENDING)]
-        return [source_text(file.name, file.read(), []) for file in sources]
+        return [file.read_source() for file in self._solution if file.name.endswith(ENDING)]
 
     def _take(self, path: str, role: Role, reason: str = "") -> Entry:
         self._roles.append(FileRole(path, role, reason))
@@ -274,16 +268,7 @@ class _Parser:
         return ConfigError(f"{self._folder.name}/{self._settings_file}: {line.removeprefix('$.')}")
 
     def _check_patterns(self) -> None:
-        for key in (
-            "files",
-            "student_files",
-            "provided_files",
-            "test_files",
-            "jars",
-            "writable_files",
-            "inputs",
-            "show",
-        ):
+        for key in ("files", *_LISTS_BY_ROLE, "jars", "writable_files", "inputs", "show"):
             for pattern in getattr(self._settings, key) or ():
                 if not any(matches_pattern(path, [pattern]) for path in self._remaining):
                     raise self._error(key, f"no file matches `{pattern}`: correct the name, or remove it")
@@ -292,19 +277,19 @@ class _Parser:
         """Take the files of the checker or the interactor."""
         try:
             return read_judge(
-                setting, role, list(self._remaining), lambda path: self._take(path, role, _SETTING).read()
+                setting, role, list(self._remaining), lambda path: self._take(path, role, FILE).read()
             )
         except SettingError as error:
-            raise self._error(role, str(error).removeprefix(f"{_SETTING}: {role}: ")) from error
+            raise self._error(role, str(error).removeprefix(f"{FILE}: {role}: ")) from error
 
     def _take_solution(self) -> tuple[Entry, ...]:
         if name := normalize_path(self._settings.solution):
-            check_named_path(name, self._folder, _SETTING)
+            check_named_path(name, self._folder, FILE)
             folder = self._folder / name
             if not os.path.isdir(folder):  # unlike `Path.is_dir`, also for a name that is too long
                 raise self._error("solution", f"`{name[:200]}` is not a folder: correct the path")
             for path in [path for path in self._remaining if path.startswith(f"{name}/")]:
-                self._take(path, Role.SOLUTION, _SETTING)
+                self._take(path, Role.SOLUTION, FILE)
             return tuple(tree_of(folder, links=True))
         paths = [path for path in self._remaining if path.lower().partition("/")[0] in _SOLUTION_FOLDERS]
         return tuple(
@@ -323,7 +308,7 @@ class _Parser:
         solved = contents_of(self._solution, modules=modules).sources.values()
         solution = {name: fingerprint(text) for text in solved for name in read_declarations(text).types}
         for at, source in enumerate(sources):
-            if source.reason != _SETTING and source.types & test_classes:  # it may only inherit its tests
+            if source.reason != FILE and source.types & test_classes:  # it may only inherit its tests
                 sources[at] = attrs.evolve(source, role=Role.TEST, reason="")
             elif source.role is Role.UNDECIDED:
                 sources[at] = infer_role(source, test_classes, solution, self._layout.name)
@@ -363,25 +348,19 @@ class _Parser:
         return max(candidates, key=lambda root: named.find_folder(root) == root, default="")
 
     def _take_source(self, path: str) -> SourceFile | None:
-        settings = self._settings
         layout = self._layout
-        text = source_text(path, self._remaining[path].read(), [])
+        text = self._remaining[path].read_source()
         declarations = read_declarations(text)
         root = path[: path.rfind("/") + 1].removesuffix(declarations.folder)
-        patterns = {
-            Role.TEST: settings.test_files,
-            Role.PROVIDED: settings.provided_files,
-            Role.STUDENT: settings.student_files,
-        }
-        configured = next((role for role, names in patterns.items() if matches_pattern(path, names)), None)
+        listing = (key for key in _LISTS_BY_ROLE if matches_pattern(path, getattr(self._settings, key)))
+        configured = _LISTS_BY_ROLE.get(next(listing, ""))
         has_tests = declares_tests(text)
         in_main = "src/main/" in next(filter(path.startswith, layout.main_roots), "")
         if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
             self._take(path, Role.IGNORED, "declares no class")
             return None
         if configured and (configured is Role.TEST or not has_tests):
-            role = configured
-            reason = _SETTING
+            role, reason = configured, FILE
         elif reason := self._exclusion(root):
             self._ignored_tests += [f"{path} ({reason})"] if has_tests else []
             self._take(path, Role.IGNORED, reason)
@@ -390,21 +369,17 @@ class _Parser:
             role = Role.UNDECIDED
         elif has_tests:
             role = Role.TEST
-            reason = ""
         elif path.startswith(layout.test_roots):
-            role = Role.PROVIDED
-            reason = IN_TEST_FOLDER
+            role, reason = Role.PROVIDED, IN_TEST_FOLDER
         elif declarations.imports_junit:
-            role = Role.PROVIDED
-            reason = "a test utility"
+            role, reason = Role.PROVIDED, "a test utility"
         else:
             role = Role.UNDECIDED
         del self._remaining[path]
         name = expected_path(declarations, path)
         types = frozenset(declarations.types)
-        return SourceFile(
-            path, name, text, types, role, reason, in_main=in_main, module=layout.module_of(path)
-        )
+        module = layout.module_of(path)
+        return SourceFile(path, name, text, types, role, reason, in_main=in_main, module=module)
 
     def _exclusion(self, folder: str) -> str:
         """Return why the files in a folder are not part of the assignment; empty if they are."""
@@ -438,12 +413,10 @@ class _Parser:
     def _drop_unused(self, literals: Collection[str], named: NamedPaths) -> None:
         """Ignore documents and reserved folders, unless they are resources or a source names them."""
         layout = self._layout
-        code = (file.path for file in self._roles if file.path.endswith(ENDING))
-        with_code = {
-            folder
-            for path in (*code, *filter(is_archive, self._remaining))
-            for folder in _find_reserved(path, self._reserved)
-        }
+        listed = (*(self._settings.files or ()), *self._settings.inputs)
+        code = [file.path for file in self._roles if file.path.endswith(ENDING)]
+        code += filter(is_archive, self._remaining)
+        with_code = {folder for path in code for folder in _find_reserved(path, self._reserved)}
         for path in list(self._remaining):
             inner = layout.in_module(path)
             # A folder with programs has submissions or solutions, whatever word a test happens to contain.
@@ -453,9 +426,7 @@ class _Parser:
                 for folder in _find_reserved(path, self._reserved)
             )
             reason = self._exclusion(path[: path.rfind("/") + 1])
-            is_asked_for = layout.is_resource(path) or matches_pattern(
-                path, (*(self._settings.files or ()), *self._settings.inputs)
-            )
+            is_asked_for = layout.is_resource(path) or matches_pattern(path, listed)
             if not is_valid_path(path):
                 self._take(path, Role.IGNORED, INVALID_PATH)
             elif reason and not is_data and inner not in literals:
@@ -479,7 +450,7 @@ class _Parser:
     ) -> tuple[SourceFile, ...]:
         """Ignore the tests of modules in which Classroom runs none, such as earlier weeks' exercises."""
         scheme = classroom.scheme
-        tests = [each for each in sources if each.role is Role.TEST and each.reason != _SETTING]
+        tests = [each for each in sources if each.role is Role.TEST and each.reason != FILE]
         others = {each.path for each in tests if scheme and each.module and not scheme.reaches(each.path)}
         if not scheme or len(others) in {0, len(tests)}:
             return sources
@@ -526,14 +497,8 @@ class _Parser:
             replaceable = in_project.startswith("src/main/") and layout.name != PLAIN
             is_fallback = replaceable and not matches_pattern(path, self._settings.provided_files)
             content = self._take(path, Role.FALLBACK if is_fallback else Role.DATA).read()
-            yield DataFile(
-                tuple(
-                    dict.fromkeys(filter(None, [on_class_path, layout.find_copy(path, named), in_project]))
-                ),
-                content,
-                replaceable,
-                layout.module_of(path),
-            )
+            paths = dict.fromkeys(filter(None, [on_class_path, layout.find_copy(path, named), in_project]))
+            yield DataFile(tuple(paths), content, replaceable, layout.module_of(path))
 
 
 def _guess_source_roots(sources: Iterable[SourceFile], literals: Iterable[str]) -> list[str]:

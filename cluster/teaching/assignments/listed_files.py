@@ -45,9 +45,8 @@ def settle_overlaps(settings: Settings, paths: Collection[str], warnings: list[N
         for other in written:
             is_decided = other.is_narrower(entry) or entry.is_narrower(other)
             if not is_decided and (shared := (entry.paths & other.paths) - spared):
-                cause = (
-                    f"{FILE}: {abbreviate(sorted(shared))} is under both `provided_files` and `student_files`"
-                )
+                names = abbreviate(sorted(shared))
+                cause = f"{FILE}: {names} is under both `provided_files` and `student_files`"
                 provided = confirm(f"provided {min(shared)}", "it is provided")
                 warnings.append(Doubt(cause, (provided, Answer("remove it from `provided_files`"))))
     return msgspec.structs.replace(settings, provided_files=tuple(dict.fromkeys(texts)))

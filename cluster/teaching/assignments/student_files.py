@@ -13,15 +13,20 @@ from cluster.source.declarations import find_declared_types, find_identifiers, r
 from cluster.source.java_text import ENDING
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments, strip_code
-from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, FileRole, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.points.java_names import collect_words
+from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.points.trusted_classes import REFERENCE_AFFIX, REFERENCE_PACKAGE
 from cluster.teaching.scoring.published.version import PublicFile, Version
-from cluster.teaching.scoring.tasks.visible_part import NEEDED, REFERENCE, find_given, read_solution
+from cluster.teaching.scoring.tasks.visible_part import (
+    NEEDED,
+    REFERENCE,
+    find_given,
+    is_test_utility,
+    read_solution,
+)
 
 _SOURCE_ROOTS = ("", "src/", "src/main/java/")
 _OBJECT_METHODS = frozenset({"equals", "hashCode", "toString"})
@@ -38,7 +43,7 @@ def select_student_files(assignment: Assignment) -> Assignment:
         if source.role is Role.PROVIDED
         and source.types & names
         and source not in given
-        and _is_for_students(source)
+        and not (source.reason == REFERENCE or is_test_utility(source))
         else source
         for source in assignment.sources
     )
@@ -47,33 +52,22 @@ def select_student_files(assignment: Assignment) -> Assignment:
 
 def add_empty_starters(version: Version, assignment: Assignment, folder: Path) -> Version:
     """Add the starter files without a class, if the tests or the solution have a class of their name."""
-    declared = {name for source in assignment.sources for name in source.types}
-    written = {name for text in read_solution(assignment) for name in read_declarations(text).types}
-    wanted = (written or find_test_words(assignment)) - declared
+    declared = assignment.list_types(*Role)
+    written = collect_types(read_solution(assignment))
+    wanted = {name + ENDING for name in (written or find_test_words(assignment)) - declared}
     roots = {*_SOURCE_ROOTS, *(source.path.removesuffix(source.name) for source in assignment.sources)}
     added = {}
     for file in assignment.other_files:
         name = file.path.rpartition("/")[2]
-        if (
-            file.role is not Role.IGNORED
-            or not name.endswith(ENDING)
-            or name.removesuffix(ENDING) not in wanted
-        ):
+        if file.role is not Role.IGNORED or name not in wanted:
             continue
-        text = source_text(file.path, entry_of(folder / file.path).read(), [])
+        text = entry_of(folder / file.path).read_source()
         name = read_declarations(text).folder + name
-        is_starter = file.path.removesuffix(name) in roots and not matches_pattern(
-            file.path, assignment.settings.leave_out
-        )
-        if is_starter and "{" not in text:  # else it may be a solution that is commented out
+        is_empty = "{" not in text  # else it may be a solution that is commented out
+        is_left_out = matches_pattern(file.path, assignment.settings.leave_out)
+        if is_empty and file.path.removesuffix(name) in roots and not is_left_out:
             added[name] = PublicFile(file.path if assignment.modules else name, text.encode(), locked=False)
     return attrs.evolve(version, files=(*version.files, *added.values()))
-
-
-def _is_for_students(source: SourceFile) -> bool:
-    return (
-        source.reason not in {IN_TEST_FOLDER, REFERENCE} and not read_declarations(source.text).imports_junit
-    )
 
 
 def _find_references(assignment: Assignment, solution: Iterable[str]) -> Iterator[SourceFile]:
@@ -119,16 +113,12 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
     """Make references, with the classes named like them that they use, helpers of the tests or unused."""
     if not references:
         return assignment
-    parts = [
-        each
-        for each in assignment.select(Role.UNDECIDED, Role.FALLBACK)
-        if any(map(REFERENCE_AFFIX.search, each.types))
-    ]
+    supplied = assignment.select(Role.UNDECIDED, Role.FALLBACK)
+    parts = [each for each in supplied if any(map(REFERENCE_AFFIX.search, each.types))]
     references = [*{*references, *find_reachable(parts, collect_words(each.text for each in references))}]
     others = [source for source in assignment.sources if source not in references]
-    used = find_reachable(
-        references, collect_words(each.text for each in others) | find_test_words(assignment)
-    )
+    words = collect_words(each.text for each in others) | find_test_words(assignment)
+    used = find_reachable(references, words)
     helpers = (
         attrs.evolve(source, role=Role.PROVIDED, reason=REFERENCE, inferred=False, in_main=False)
         for source in used

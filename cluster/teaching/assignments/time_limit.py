@@ -6,7 +6,6 @@ import math
 from collections.abc import Generator
 from typing import Any
 
-import attrs
 from msgspec.structs import replace
 
 from cluster.formatting import number, pluralize
@@ -45,7 +44,7 @@ def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[
     if not _may_suggest(grade, rubric, rubric.environment):
         return lines
     slowest_s = max(test.time_s for test in grade.tests)
-    suggested_s = derive_limit(slowest_s)
+    suggested_s = math.ceil(MULTIPLIER * slowest_s + COLD_JVM_S)
     if suggested_s < limit_s and rubric.assignment.tests:
         queue = queue or JobQueue(rubric.assignment.title, InMemory())
         suggested_s = yield from queue.run(_verify_limit(rubric, rubric.environment, suggested_s))
@@ -61,11 +60,6 @@ def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[
             f"{setting} in assignment.yml allows {MULTIPLIER} times as much"
         )
     return lines
-
-
-def derive_limit(slowest_s: float) -> int:
-    """Return the limit, in whole seconds, for a solution whose slowest test takes so long."""
-    return math.ceil(MULTIPLIER * slowest_s + COLD_JVM_S)
 
 
 def count_runs(rubric: Rubric) -> int:
@@ -93,9 +87,8 @@ def _may_suggest(grade: Grade, rubric: Rubric, environment: Environment) -> bool
 def _verify_limit(rubric: Rubric, environment: Environment, limit_s: int) -> Rounds[int]:
     """Double a limit until the solution's unit tests pass its trial, or it reaches the present limit."""
     while limit_s < rubric.limits["cpu_s"]:
-        settings = rubric.assignment.settings
-        limits = replace(settings.limits, cpu_s=TRIAL_SHARE * limit_s)
-        assignment = attrs.evolve(rubric.assignment, settings=replace(settings, limits=limits))
+        limits = replace(rubric.assignment.settings.limits, cpu_s=TRIAL_SHARE * limit_s)
+        assignment = rubric.assignment.with_settings(limits=limits)
         requests = ModuleRequests(assignment, environment).configure(rubric.policy)
         solution = contents_of(assignment.solution, modules=requests.module_words)
         (result,) = yield from requests.run(requests.build_tasks(solution).unit_tests)

@@ -23,8 +23,7 @@ from cluster.teaching.authoring.folder_files import write_directory
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.settings import find_settings_file
-from cluster.teaching.scoring.points.case_inputs import describe_input
-from cluster.teaching.scoring.points.case_outputs import describe_expected
+from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.rubric import Rubric

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import html
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from itertools import count
 
 import attrs
@@ -43,6 +43,7 @@ _HARMLESS_ACTION = re.compile(
     r"(actions/(checkout|setup-java|cache|upload-artifact)|gradle/[\w/-]+|stCarolas/setup-maven"
     r"|education/autograding|[\w-]+/(points-bar|autograding-grading-reporter))@.*"
 )
+_UNCONDITIONAL = re.compile(r"(\$\{\{)?\s*(always\(\)|!\s*cancelled\(\))?\s*(\}\})?")
 _GRADING_WORDS = re.compile(r"classroom|autograd|grading|grader", re.IGNORECASE)
 _SUCCESS = re.compile(r"OK( \(\d+ tests?\))?|BUILD SUCCESS(FUL)?|")
 """The output of a test tool whose tests all pass."""
@@ -209,16 +210,14 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
 
 def _is_understood(step: _Step) -> bool:
     if _GRADER.fullmatch(step.uses):
-        is_unconditional = re.fullmatch(
-            r"(\$\{\{)?\s*(always\(\)|!\s*cancelled\(\))?\s*(\}\})?", step.condition
+        return (
+            bool(_UNCONDITIONAL.fullmatch(step.condition))
+            and step.inputs.keys() <= _COMMAND_INPUTS | _OUTPUT_INPUTS
         )
-        return bool(is_unconditional) and step.inputs.keys() <= _COMMAND_INPUTS | _OUTPUT_INPUTS
     if step.uses:
         return bool(_HARMLESS_ACTION.fullmatch(step.uses)) and "repository" not in step.inputs
     try:
-        return all(
-            isinstance(check, Selection) for check in parse_command(step.run)
-        )  # `grade` runs JUnit too
+        return all(isinstance(each, Selection) for each in parse_command(step.run))  # `grade` runs JUnit too
     except Unsupported:
         return False
 
@@ -226,11 +225,7 @@ def _is_understood(step: _Step) -> bool:
 def _interpret(
     name: str, test: _Test, found: Classroom, sources: Mapping[str, str], read: Reader
 ) -> Criterion:
-    """Return the criterion of a test, and add its input/output test to `found`.
-
-    Raises:
-        Unsupported: with the reason why it cannot be graded.
-    """
+    """Return the criterion of a test, and add its input/output test to `found`; or raise `Unsupported`."""
     try:
         before = parse_command(test.setup or "", read)
         checks = parse_command(test.run or "", read)
@@ -255,8 +250,12 @@ def _interpret(
     if program.log and (comparison != "contains" or (expected.strip() and expected.strip() in program.log)):
         raise Unsupported("it compares text that its other commands print")
     stdin = (program.stdin or test.input or "").encode()
-    answer = (_translate(expected) if comparison == "regex" else expected.strip()).encode()
-    stdin, answer = _read_files(program, stdin, answer, read)
+    try:
+        answer = (translate_regex(expected) if comparison == "regex" else expected.strip()).encode()
+    except InvalidPattern as error:
+        raise Unsupported(f"its regular expression cannot be used: {error}") from error
+    stdin = _read_file(program.stdin_file, read) if program.stdin_file else stdin
+    answer = _read_file(program.expected_file, read) if program.expected_file else answer
     launch = Launch(
         _find_main_class(program.main, sources, read),
         program.assertions,
@@ -270,19 +269,10 @@ def _interpret(
     return Criterion(name, points, selections, (unique,))
 
 
-def _translate(pattern: str) -> str:
-    try:
-        return translate_regex(pattern)
-    except InvalidPattern as error:
-        raise Unsupported(f"its regular expression cannot be used: {error}") from error
-
-
-def _read_files(program: Program, stdin: bytes, answer: bytes, read: Reader) -> Iterator[bytes]:
-    for path, default in ((program.stdin_file, stdin), (program.expected_file, answer)):
-        content = read(path) if path else default
-        if content is None:
-            raise Unsupported(f"the assignment has no file {path}")
-        yield content
+def _read_file(path: str, read: Reader) -> bytes:
+    if (content := read(path)) is None:
+        raise Unsupported(f"the assignment has no file {path}")
+    return content
 
 
 def _find_main_class(main: str, sources: Mapping[str, str], read: Reader) -> str:

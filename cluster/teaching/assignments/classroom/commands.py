@@ -244,9 +244,7 @@ def _parse_pipeline(stages: list[list[str]], folder: str) -> tuple[Program | Non
     if whole.startswith("find ") and re.search(r"> \S+\.txt$|\| xargs javac", whole):
         return None, ""  # the list of sources for javac
     stdin = None
-    stdin_file = ""
-    expected_file = ""
-    output_file = ""
+    stdin_file = expected_file = output_file = ""
     match stages[0]:
         case ["cat", path] if len(stages) > 1:
             stdin_file = _locate(folder, path)
@@ -267,9 +265,8 @@ def _parse_pipeline(stages: list[list[str]], folder: str) -> tuple[Program | Non
             output_file = _locate(folder, words[-1])
         words = words[:-2]
     program = _parse_simple(words, folder) if words else None
-    if not isinstance(program, Program) or (output_file and (expected_file or lower_case)):
-        raise Unsupported(whole)
-    if lower_case and expected_file:
+    # `diff`, `tr` and a redirection of the output exclude each other.
+    if not isinstance(program, Program) or sum(map(bool, (output_file, expected_file, lower_case))) > 1:
         raise Unsupported(whole)
     program = attrs.evolve(program, lower_case=lower_case)
     return attrs.evolve(program, stdin=stdin, stdin_file=stdin_file, expected_file=expected_file), output_file
@@ -297,10 +294,11 @@ def _parse_simple(
         return None
     if tool == "gradle":
         return _parse_gradle(iter(words[1:]), folder, read)
-    parse = {"mvn": _parse_maven, "java": _parse_java}.get(tool)
-    if parse is None:
-        raise Unsupported(words[0])
-    return parse(iter(words[1:]), folder)
+    if tool == "mvn":
+        return _parse_maven(iter(words[1:]), folder)
+    if tool == "java":
+        return _parse_java(iter(words[1:]))
+    raise Unsupported(words[0])
 
 
 def _as_folder(path: str) -> str:
@@ -405,15 +403,12 @@ def _parse_own_task(word: str, folder: str, read: Reader) -> Selection:
     for name in (place + file for place in (folder, f"{folder}app/") for file in SCRIPT_FILES):
         filters = read_task_filters(name, (read(name) or b"").decode(errors="replace"), task)
         if filters is not None:
-            included, excluded, tags, excluded_tags = filters
-            names = (tuple(TestPattern("gradle", each) for each in part) for part in (included, excluded))
-            return Selection(
-                (folder,), next(names), next(names), _parse_tags(tags), _parse_tags(excluded_tags)
-            )
+            included, excluded = (tuple(TestPattern("gradle", each) for each in part) for part in filters[:2])
+            return Selection((folder,), included, excluded, _parse_tags(filters[2]), _parse_tags(filters[3]))
     raise Unsupported(word)
 
 
-def _parse_java(words: Iterator[str], _folder: str) -> Selection | Program:
+def _parse_java(words: Iterator[str]) -> Selection | Program:
     assertions = False
     for word in words:
         if word in _CLASS_PATH:

@@ -40,11 +40,7 @@ class InvalidPattern(Exception):
 
 
 def translate_regex(pattern: str) -> str:
-    """Return the pattern for `java.util.regex`.
-
-    Raises:
-        InvalidPattern: there is none.
-    """
+    """Return the pattern for `java.util.regex`, or raise `InvalidPattern`."""
     tokens = list(_TOKEN.finditer(pattern))
     _check_structure(tokens)
     groups = [each[0] for each in tokens if each[0] == "(" or (each["group"] and _is_named(each[0]))]
@@ -65,10 +61,7 @@ def _check_structure(tokens: list[re.Match[str]]) -> None:
         text = token[0]
         if token["quantifier"] and not has_operand:
             raise InvalidPattern(f"`{text}` has nothing to repeat")
-        if (
-            token["least"]
-            and not float(token["least"]) <= float(token["most"] or _REPEATS_MAX) <= _REPEATS_MAX
-        ):
+        if not float(token["least"] or 0) <= float(token["most"] or _REPEATS_MAX) <= _REPEATS_MAX:
             raise InvalidPattern(f"`{text}` is out of order or too large")
         repeats_group = token["quantifier"] and previous == ")" and not text.startswith("?")
         if lookbehinds and (repeats_group or token["reference"] or re.match(r"\\[1-9]", text)):
@@ -77,12 +70,9 @@ def _check_structure(tokens: list[re.Match[str]]) -> None:
             raise InvalidPattern(f"`{text}` must be escaped")
         if token["group"]:
             groups.append(text)
-            if text in _LOOKBEHINDS:
-                lookbehinds += 1
+            lookbehinds += text in _LOOKBEHINDS
         elif text == ")":
-            closed = groups.pop()
-            if closed in _LOOKBEHINDS:
-                lookbehinds -= 1
+            lookbehinds -= groups.pop() in _LOOKBEHINDS
         has_operand = token.lastgroup not in {"group", "flags", "quantifier"} and text != "|"
         previous = text
     if groups:
@@ -121,8 +111,7 @@ def _decode(item: str) -> str:
     """Return the characters that a literal or an escape stands for."""
     if not item.startswith("\\"):
         return item
-    kind = item[1]
-    rest = item[2:]
+    kind, rest = item[1], item[2:]
     if kind in "0123456789" and (octal := _OCTAL.fullmatch(item[1:])):
         return (chr(int(octal[1], 8)) if octal[1] else "") + octal[2]
     if kind == "c":

@@ -15,8 +15,8 @@ from cluster.teaching.assignments.packages.files import Files
 from cluster.teaching.scoring.contest.programs import language_of, read_validator
 from cluster.teaching.scoring.contest.scoring import full_score
 from cluster.teaching.scoring.model.problem import (
+    AC,
     Aggregation,
-    Code,
     ContestProblem,
     Group,
     JurySolution,
@@ -41,11 +41,7 @@ _STEPS_MAX = 2**16
 
 
 def read_cms(files: Files, replaced: Replaced) -> ContestProblem:
-    """Read a task. Like CMS, this ignores unknown keys: other tools keep theirs in the same file.
-
-    Raises:
-        ConfigError: it is invalid, or uses a feature that is not supported.
-    """
+    """Read a task. Like CMS, this ignores unknown keys: other tools keep theirs in the same file."""
     settings = Document.read(files[SETTINGS])
     _check_support(settings, files, replaced)
     count, scoring = _read_scoring(settings, files)
@@ -139,26 +135,24 @@ def _build_subtasks(subtasks: Sequence[tuple[float, Any]], aggregation: Aggregat
     groups = []
     start = 0
     for number, (points, tests) in enumerate(subtasks, 1):
+        place = f"{SETTINGS}: subtask {number}"
         indexes: Sequence[int] = ()
         if isinstance(tests, int) and 0 <= tests <= count - start:
             indexes = range(start, start + tests)
             start = start + tests
         elif isinstance(tests, str):
             if not _is_simple(tests):
-                raise ConfigError(f"{SETTINGS}: subtask {number}: the pattern is too complex: list the tests")
+                raise ConfigError(f"{place}: the pattern is too complex: list the tests")
             try:
                 indexes = [index for index, name in enumerate(names) if re.match(tests, name)]
             except (re.error, OverflowError, RecursionError) as error:
-                raise ConfigError(
-                    f"{SETTINGS}: subtask {number}: not a regular expression: {error}"
-                ) from error
+                raise ConfigError(f"{place}: not a regular expression: {error}") from error
         elif isinstance(tests, list) and all(name in names for name in tests):
             indexes = [names.index(name) for name in tests]
         if not indexes and (points or tests != 0):
-            raise ConfigError(f"{SETTINGS}: subtask {number} has no tests, or names tests that do not exist")
-        groups.append(
-            Group(f"subtask {number}", tuple(map(Member, indexes)), aggregation, points, partial=True)
-        )
+            raise ConfigError(f"{place} has no tests, or names tests that do not exist")
+        members = tuple(map(Member, indexes))
+        groups.append(Group(f"subtask {number}", members, aggregation, points, partial=True))
     return Group("", tuple(groups), partial=True)
 
 
@@ -188,7 +182,6 @@ def _read_solutions(files: Files, task: str) -> Iterator[JurySolution]:
     for name, file in files.below("sol").items():
         stem = name.removesuffix(".java")
         if stem in {*_MAIN_SOLUTIONS, task} and stem != name:
-            accepted = Requirement(permitted=frozenset({Code.AC}))
-            yield JurySolution(file.path, {name: file}, "accepted", (accepted,), sets_time_limit=True)
+            yield JurySolution(file.path, {name: file}, "accepted", (Requirement(permitted=AC),), True)
         elif stem not in {name, "grader", "stub"} and not stem.startswith("template"):
             yield JurySolution(file.path, {name: file})

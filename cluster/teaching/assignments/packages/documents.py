@@ -47,10 +47,11 @@ class Document:
 
     def allow(self, keys: Collection[str]) -> Document:
         """Refuse all other keys, since any of them might change verdicts."""
-        if unknown := [key for key in self.values if key not in keys]:
-            self.refuse(
-                unknown[0], "this key is unknown or not supported: remove it if judging does not need it"
-            )
+        for key in self.values:
+            if key not in keys:
+                self.refuse(
+                    key, "this key is unknown or not supported: remove it if judging does not need it"
+                )
         return self
 
     def get(self, key: str, kind: Any, default: Any = None) -> Any:
@@ -75,7 +76,6 @@ class Document:
         return Document(f"{self.place}: {one_line(key)}", self.values.get(key))
 
     def refuse(self, key: str, reason: str) -> NoReturn:
-        """Raise the error for a key."""
         raise ConfigError(one_line(f"{self.place}: {key}: {reason}"))
 
 

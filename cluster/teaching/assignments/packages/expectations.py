@@ -25,16 +25,15 @@ def matches_glob(path: str, pattern: str) -> bool:
     patterns = [pattern]
     for each in patterns:
         if braces := _BRACES.search(each):
-            patterns += [
-                each[: braces.start()] + word + each[braces.end() :] for word in braces[1].split(",")
-            ]
+            start, end = each[: braces.start()], each[braces.end() :]
+            patterns += (start + word + end for word in braces[1].split(","))
             if len(patterns) > ALTERNATIVES_MAX:
                 raise ConfigError(
                     f"submissions.yaml: a pattern has more than {ALTERNATIVES_MAX} alternatives"
                 )
-        elif len(wanted := each.rstrip("/").split("/")) <= len(parts) and all(
-            map(fnmatchcase, parts, wanted)
-        ):
+            continue
+        wanted = each.rstrip("/").split("/")
+        if len(wanted) <= len(parts) and all(map(fnmatchcase, parts, wanted)):
             return True
     return False
 
@@ -59,14 +58,10 @@ def _check(
     tests = [test for test in tests if not wanted.tests or matches_glob(test.name, wanted.tests)]
     tests = [test for test in tests if test.verdict != Verdict.NOT_RUN]
     if wanted.overall and judgement.code not in wanted.overall:
-        failed = next(
-            (test for test in tests if code_of(test.verdict) is judgement.code and not test.passed), None
-        )
-        yield _describe(failed) if failed else f"expected {_join(wanted.overall)}"
-    elif wanted.permitted and (
-        bad := [test for test in tests if code_of(test.verdict) not in wanted.permitted]
-    ):
-        yield _describe(bad[0])
+        failed = [test for test in tests if code_of(test.verdict) is judgement.code and not test.passed]
+        yield _describe(failed[0]) if failed else f"expected {_join(wanted.overall)}"
+    elif wanted.permitted:
+        yield from [_describe(test) for test in tests if code_of(test.verdict) not in wanted.permitted][:1]
     if wanted.required and not any(code_of(test.verdict) in wanted.required for test in tests):
         yield f"no test of {wanted.tests or 'the problem'} has {_join(wanted.required)}"
     if wanted.message and not any(wanted.message in test.message for test in tests):
@@ -78,10 +73,8 @@ def _check(
         scores = {"the submission": judgement.score or 0.0}
         if wanted.tests:
             depth = wanted.tests.count("/")
-            groups = judgement.groups.items()
-            scores = {
-                name: s for name, s in groups if name.count("/") == depth and matches_glob(name, wanted.tests)
-            }
+            groups = (name for name in judgement.groups if name.count("/") == depth)
+            scores = {name: judgement.groups[name] for name in groups if matches_glob(name, wanted.tests)}
         for name, score in scores.items():
             if not lower - _TOLERANCE <= score <= upper + _TOLERANCE:
                 yield f"{name} has the score {score:g}, not {lower:g} to {upper:g}"

@@ -18,7 +18,7 @@ from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.paths import composed, matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem, Replaced
-from cluster.teaching.scoring.model.settings import Settings, find_settings_file
+from cluster.teaching.scoring.model.settings import find_settings_file
 from cluster.teaching.scoring.parts.faulty.folder import FOLDER as FAULTY_FOLDER
 
 _DMOJ = "init.yml"
@@ -85,11 +85,7 @@ def is_package(path: Path) -> bool:
 
 
 def is_zipped_package(path: Path) -> bool:
-    """Whether a zip file is a problem package, and not an assignment.
-
-    Raises:
-        ConfigError: it cannot be read.
-    """
+    """Whether a zip file is a problem package, and not an assignment. It raises as `list_files` does."""
     files = list_files(path)
     starts = {name: next(files[name].stream(_SIGNATURE_BYTES), b"") for name in _SIGNATURES if name in files}
     if any(_SIGNATURES[name].search(start.replace(b"\0", b"")) for name, start in starts.items()):
@@ -149,12 +145,9 @@ def read_package(path: Path, *, run_validators: bool = False) -> Assignment:
 
 
 def read_files(files: Files, name: str) -> Assignment:
-    """Read the files of a package."""
     warnings: list[str] = []
-    settings = overrides.read_overrides(files, warnings) or Settings()
-    files = Files(
-        {path: file for path, file in files.items() if not matches_pattern(path, settings.leave_out)}
-    )
+    settings = overrides.read_overrides(files, warnings)
+    files = Files({path: files[path] for path in files if not matches_pattern(path, settings.leave_out)})
     for folder in _FOLDERS:
         if folder in files:
             files[folder].read()  # raises for a link to outside, which must not count as a missing folder

@@ -76,11 +76,6 @@ _UNSUPPORTED = {"multi-pass": "multi-pass problems", "submit-answer": "submit-an
 
 
 def read_icpc(files: Files, replaced: Replaced) -> ContestProblem:
-    """Read a package.
-
-    Raises:
-        ConfigError: it is invalid, or uses a feature that is not supported.
-    """
     settings = Document.read(files.get(SETTINGS))
     version = str(settings.values.get("problem_format_version", "legacy"))
     if version not in (*_LEGACY, *_MODERN):

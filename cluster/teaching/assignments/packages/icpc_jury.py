@@ -12,27 +12,26 @@ from cluster.teaching.assignments.packages.expectations import matches_glob
 from cluster.teaching.assignments.packages.files import Files
 from cluster.teaching.scoring.contest.programs import language_of
 from cluster.teaching.scoring.model.files import File
-from cluster.teaching.scoring.model.problem import Code, JurySolution, Requirement
+from cluster.teaching.scoring.model.problem import AC, RTE, TLE, WA, Code, JurySolution, Requirement
 
-_AC, _WA, _TLE, _RTE = (frozenset({code}) for code in (Code.AC, Code.WA, Code.TLE, Code.RTE))
 _LEGACY_FOLDERS = {
-    "accepted": Requirement(overall=_AC),
-    "partially_accepted": Requirement(overall=_AC, partial=True),
-    "wrong_answer": Requirement(overall=_WA),
-    "time_limit_exceeded": Requirement(overall=_TLE),
-    "run_time_error": Requirement(overall=_RTE),
+    "accepted": Requirement(overall=AC),
+    "partially_accepted": Requirement(overall=AC, partial=True),
+    "wrong_answer": Requirement(overall=WA),
+    "time_limit_exceeded": Requirement(overall=TLE),
+    "run_time_error": Requirement(overall=RTE),
 }
 _OTHER_FOLDERS = {
-    "rejected": Requirement(required=_WA | _TLE | _RTE),
+    "rejected": Requirement(required=WA | TLE | RTE),
     "compiler_error": Requirement(overall=frozenset({Code.CE})),
 }
 _MODERN_FOLDERS = {
     **_OTHER_FOLDERS,
-    "accepted": Requirement(permitted=_AC),
-    "wrong_answer": Requirement(permitted=_AC | _WA, required=_WA),
-    "time_limit_exceeded": Requirement(permitted=_AC | _TLE, required=_TLE),
-    "run_time_error": Requirement(permitted=_AC | _RTE, required=_RTE),
-    "brute_force": Requirement(permitted=_AC | _TLE | _RTE, required=_TLE | _RTE),
+    "accepted": Requirement(permitted=AC),
+    "wrong_answer": Requirement(permitted=AC | WA, required=WA),
+    "time_limit_exceeded": Requirement(permitted=AC | TLE, required=TLE),
+    "run_time_error": Requirement(permitted=AC | RTE, required=RTE),
+    "brute_force": Requirement(permitted=AC | TLE | RTE, required=TLE | RTE),
 }
 _DOMJUDGE_TAG = re.compile(rb"@EXPECTED_RESULTS@: *([A-Za-z_, -]+)")
 _DOMJUDGE_CODES = {
@@ -47,7 +46,6 @@ _METADATA_KEYS = ("language", "entrypoint", "authors", "model_solution")
 
 
 def read_solutions(files: Files, *, is_legacy: bool, is_scoring: bool) -> tuple[JurySolution, ...]:
-    """Return the Java solutions."""
     rules = Document.read(files.get("submissions/submissions.yaml"))
     defaults = _OTHER_FOLDERS | _LEGACY_FOLDERS if is_legacy else _MODERN_FOLDERS
     solutions = []
@@ -55,15 +53,14 @@ def read_solutions(files: Files, *, is_legacy: bool, is_scoring: bool) -> tuple[
         program = files.program(path)
         if not any(language_of(each) == "Java" for each in program):
             continue
-        solution = JurySolution(
-            f"{folder}/{path.rpartition('/')[2]}", program, sets_time_limit=folder == "accepted"
-        )
+        name = f"{folder}/{path.rpartition('/')[2]}"
+        solution = JurySolution(name, program, sets_time_limit=folder == "accepted")
         if folder not in _LEGACY_FOLDERS and (codes := _read_domjudge_tag(program)):
             expected = " or ".join(sorted(codes))
             solution = attrs.evolve(solution, expected=expected, requirements=(Requirement(overall=codes),))
         elif default := defaults.get(folder):
             if is_scoring and is_legacy and folder == "accepted":
-                default = attrs.evolve(default, permitted=_AC)
+                default = attrs.evolve(default, permitted=AC)
             solution = attrs.evolve(solution, expected=folder, requirements=(default,))
         solutions.append(_apply_rules(solution, rules))
     return tuple(solutions)
@@ -99,7 +96,8 @@ def _apply_rules(solution: JurySolution, rules: Document) -> JurySolution:
             default = _read_requirement(rule, default)
         else:
             added.append(_read_requirement(rule, Requirement()))
-        added += _read_group_requirements(rule)
+        groups = (key for key in rule.values if key not in (*_RULE_KEYS, *_METADATA_KEYS))
+        added += (_read_requirement(rule.section(key).allow(_RULE_KEYS), Requirement(key)) for key in groups)
         solution = attrs.evolve(
             solution,
             main_class=rule.get("entrypoint", str, solution.main_class),
@@ -108,12 +106,6 @@ def _apply_rules(solution: JurySolution, rules: Document) -> JurySolution:
     requirements = tuple(each for each in (default, *added) if each != Requirement())
     expected = solution.expected or ("submissions.yaml" if requirements else "")
     return attrs.evolve(solution, expected=expected, requirements=requirements)
-
-
-def _read_group_requirements(rule: Document) -> Iterator[Requirement]:
-    for key in rule.values:
-        if key not in (*_RULE_KEYS, *_METADATA_KEYS):
-            yield _read_requirement(rule.section(key).allow(_RULE_KEYS), Requirement(tests=key))
 
 
 def _read_requirement(rule: Document, default: Requirement) -> Requirement:

@@ -62,6 +62,8 @@ class _Tests:
         self._files = files
         self._flags = tuple(flags)
         self._features = features
+        self._earlier: dict[str, frozenset[int]] = {}
+        """For `require_pass`: the test cases that must be accepted for each group to pass."""
         paths = [f"data/{top}/{path}" for top in ("sample", "secret") for path in files.below(f"data/{top}")]
         paths = [path for path in paths if ".files/" not in path]
         if any(path.count("/") > DEPTH_MAX for path in paths):
@@ -83,14 +85,12 @@ class _Tests:
         paths = [f"{folder}/{name}" for name in self._files.children(folder)]
         folders = [(path, True) for path in paths if path not in self._files and not path.endswith(".files")]
         cases = [(path[:-3], False) for path in paths if path in self._files and path.endswith(".in")]
-        return sorted(
-            [*folders, *cases], key=(lambda each: natural_key(each[0])) if self._replaced.order else None
-        )
+        key = (lambda each: natural_key(each[0])) if self._replaced.order else None
+        return sorted([*folders, *cases], key=key)
 
     def _add(self, stem: str, flags: Sequence[str], **fields: Any) -> int:
         fields.setdefault("secret", stem.startswith("data/secret/"))
-        given = self._files[f"{stem}.in"]
-        answer = self._files[f"{stem}.ans"]
+        given, answer = self._files[f"{stem}.in"], self._files[f"{stem}.ans"]
         name = stem.removeprefix("data/")
         self.tests.append(ProblemTest(name, given, answer, flags=(*self._flags, *flags), **fields))
         return len(self.tests) - 1
@@ -106,10 +106,8 @@ class LegacyTests(_Tests):
             return attrs.evolve(root, points=points), points, _stops(root)
         if "score" not in self._features:
             return root, full_score(root), _stops(root)
-        documents = (
-            Document.read(self._files.get(f"{top}/{_LEGACY_FILE}")) for top in ("data", "data/secret")
-        )
-        maximum = next(filter(math.isfinite, map(_read_upper_bound, documents)), None)
+        files = (self._files.get(f"{top}/{_LEGACY_FILE}") for top in ("data", "data/secret"))
+        maximum = next(filter(math.isfinite, map(_read_upper_bound, map(Document.read, files))), None)
         if maximum is None:
             raise ConfigError(f"data/{_LEGACY_FILE}: {_UNBOUNDED}: state `range`")
         return root, maximum, _stops(root)
@@ -138,9 +136,8 @@ class LegacyTests(_Tests):
             if folder == "data" and path not in {"data/sample", "data/secret"}:
                 continue
             if not is_folder:
-                members.append(
-                    attrs.evolve(template, index=self._add(path, settings.words("output_validator_flags")))
-                )
+                index = self._add(path, settings.words("output_validator_flags"))
+                members.append(attrs.evolve(template, index=index))
             elif (group := self._read_group(path, settings.values)).members:
                 members.append(group)
         if folder == "data" and "ignore_sample" in flags:
@@ -181,13 +178,6 @@ def _stops(root: Group) -> bool:
 class ModernTests(_Tests):
     """`sample`, `secret` and one level of groups, as version 2025-09 has them."""
 
-    def __init__(
-        self, files: Files, flags: Sequence[str], features: frozenset[str], replaced: Replaced
-    ) -> None:
-        super().__init__(files, flags, features, replaced)
-        self._earlier: dict[str, frozenset[int]] = {}
-        """The test cases that must be accepted for each group to pass."""
-
     def read(self, points: float) -> tuple[Group, float, bool]:
         """Return the scoring, the maximum score, and whether the first rejection decides the result."""
         root = self._read_settings("data", {})
@@ -206,10 +196,8 @@ class ModernTests(_Tests):
 
     def _read_settings(self, folder: str, inherited: dict[str, Any]) -> Document:
         own = Document.read(self._find_settings(folder))
-        is_scored = (
-            "scoring" in self._features and folder.startswith("data/secret") and folder.count("/") <= 2
-        )
-        own.allow((*_CASE_KEYS, *(_SCORING_KEYS if is_scored else ())))
+        is_group = folder.startswith("data/secret") and folder.count("/") <= 2
+        own.allow((*_CASE_KEYS, *(_SCORING_KEYS if is_group and "scoring" in self._features else ())))
         kept = {key: value for key, value in inherited.items() if key in _CASE_KEYS}
         return Document(own.place or f"{folder}/{_MODERN_FILE}", kept | own.values)
 
@@ -234,9 +222,8 @@ class ModernTests(_Tests):
         is_secret = folder == "data/secret"
         name = folder.removeprefix("data/")
         first = len(self.tests)
-        mode = settings.get(
-            "score_aggregation", Literal["pass-fail", "sum", "min"], "sum" if is_secret else "pass-fail"
-        )
+        default = "sum" if is_secret else "pass-fail"
+        mode = settings.get("score_aggregation", Literal["pass-fail", "sum", "min"], default)
         if settings.values.get("max_score", 100 if is_secret else "unbounded") == "unbounded":
             settings.refuse("max_score", f"{_UNBOUNDED}: state a number")
         maximum = settings.get("max_score", Points, 100.0)

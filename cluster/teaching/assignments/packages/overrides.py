@@ -57,15 +57,13 @@ _KEYS = frozenset(
 )
 
 
-def read_overrides(files: Files, warnings: list[str]) -> Settings | None:
-    """Return the settings of a package's assignment.yml; None if it has none."""
-    name = find_settings_file(files)
-    if not name:
-        return None
+def read_overrides(files: Files, warnings: list[str]) -> Settings:
+    """Return the settings of a package's assignment.yml, if it has one."""
+    if not (name := find_settings_file(files)):
+        return Settings()
     settings = read_settings(files[name].read(), name, warnings)
-    defaults = Settings()
     for key in settings.__struct_fields__:
-        if key not in _KEYS and getattr(settings, key) != getattr(defaults, key):
+        if key not in _KEYS and getattr(settings, key) != getattr(Settings(), key):
             raise ConfigError(f"{name}: {key}: does not apply to a problem package: remove it")
     forms = {
         "main_class: a class for each test": settings.main_class != settings.common_main_class,
@@ -108,10 +106,8 @@ def apply_overrides(problem: ContestProblem, settings: Settings, files: Files) -
     if path := normalize_path(settings.checker or settings.interactor):
         program = files.program(path)
         if not any(name.endswith(ENDING) for name in program):
-            raise SettingError(
-                "checker" if settings.checker else "interactor",
-                f"`{path}` is no Java source: correct the path",
-            )
+            key = "checker" if settings.checker else "interactor"
+            raise SettingError(key, f"`{path}` is no Java source: correct the path")
         validator = Validator(path, program, "Java", "testlib")
         problem = attrs.evolve(problem, validators=(validator,), interactive=bool(settings.interactor))
     elif settings.compare != CompareSettings():

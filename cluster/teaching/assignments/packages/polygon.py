@@ -4,20 +4,24 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal
 from xml.etree import ElementTree
 from xml.etree.ElementTree import Element
 
 from cluster.api.comparisons import STANDARDS
 from cluster.errors import ConfigError
+from cluster.source.usage import find_closure
 from cluster.teaching.assignments.packages.documents import Count, Document, Points, Positive, require_files
 from cluster.teaching.assignments.packages.files import Files
 from cluster.teaching.scoring.contest.programs import language_of, read_validator
 from cluster.teaching.scoring.contest.scoring import full_score, pass_fail
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.problem import (
-    Code,
+    AC,
+    RTE,
+    TLE,
+    WA,
     ContestProblem,
     Group,
     JurySolution,
@@ -32,24 +36,18 @@ from cluster.teaching.scoring.model.problem import (
 SETTINGS = "problem.xml"
 
 _PATTERN = re.compile(r"[^%]*%(0\d)?d[^%]*")
-_AC, _WA, _TLE, _RTE = (frozenset({code}) for code in (Code.AC, Code.WA, Code.TLE, Code.RTE))
 _TAGS = {
-    **dict.fromkeys(("main", "accepted"), Requirement(permitted=_AC)),
-    **dict.fromkeys(("wrong-answer", "presentation-error"), Requirement(required=_WA)),
-    "rejected": Requirement(required=_WA | _TLE | _RTE),
-    "time-limit-exceeded": Requirement(required=_TLE),
-    "memory-limit-exceeded": Requirement(required=_RTE),
-    "time-limit-exceeded-or-accepted": Requirement(permitted=_AC | _TLE),
-    "time-limit-exceeded-or-memory-limit-exceeded": Requirement(required=_TLE | _RTE),
+    **dict.fromkeys(("main", "accepted"), Requirement(permitted=AC)),
+    **dict.fromkeys(("wrong-answer", "presentation-error"), Requirement(required=WA)),
+    "rejected": Requirement(required=WA | TLE | RTE),
+    "time-limit-exceeded": Requirement(required=TLE),
+    "memory-limit-exceeded": Requirement(required=RTE),
+    "time-limit-exceeded-or-accepted": Requirement(permitted=AC | TLE),
+    "time-limit-exceeded-or-memory-limit-exceeded": Requirement(required=TLE | RTE),
 }
 
 
 def read_polygon(files: Files, replaced: Replaced) -> ContestProblem:
-    """Read a package.
-
-    Raises:
-        ConfigError: it is invalid, or uses a feature that is not supported.
-    """
     root = _parse(files[SETTINGS])
     judging = root.find("judging")
     testset = root.find("judging/testset[@name='tests']")
@@ -128,13 +126,18 @@ def _read_scoring(testset: Element, elements: Sequence[Element]) -> Group:
     for index, element in enumerate(elements):
         members.setdefault(element.get("group", ""), []).append(Member(index, _read_points(element)))
     declared = {group.get("name", ""): group for group in testset.iterfind("groups/group")}
+
+    def list_dependencies(name: str) -> list[str]:
+        found = declared.get(name, Element("group")).iterfind("dependencies/dependency")
+        return [each.get("group", "") for each in found]
+
     groups = []
     for name, own in members.items():
         element = declared.get(name, Element("group"))
         policy = Document(f"{SETTINGS}: group", element.attrib).get(
             "points-policy", Literal["each-test", "complete-group"], "each-test"
         )
-        required = _find_dependencies(name, declared)
+        required = find_closure(list_dependencies(name), list_dependencies)
         groups.append(
             Group(
                 name and f"group {name}",
@@ -145,17 +148,6 @@ def _read_scoring(testset: Element, elements: Sequence[Element]) -> Group:
             )
         )
     return Group("", tuple(groups), partial=True)
-
-
-def _find_dependencies(name: str, declared: Mapping[str, Element]) -> set[str]:
-    found = set()
-    pending = [name]
-    while pending:
-        for dependency in declared.get(pending.pop(), Element("group")).iterfind("dependencies/dependency"):
-            if (other := dependency.get("group", "")) not in found:
-                found.add(other)
-                pending.append(other)
-    return found
 
 
 def _find_file(files: Files, element: Element | None) -> File:

@@ -33,9 +33,10 @@ _WITHOUT_EFFECT = re.compile(
 def read_builds(assignment: Assignment) -> dict[str, BuildSettings]:
     """Return the settings of each build file, by its path in the assignment."""
     root = Path(assignment.folder)
-    builds = {}
-    for file in _select_first_of_each_folder(assignment.build_files):
-        builds[file.relative_to(root).as_posix()] = read_build_settings(file, root)
+    files: dict[Path, Path] = {}
+    for file in map(Path, assignment.build_files):
+        files.setdefault(file.parent, file)  # a module may have both Maven's and Gradle's
+    builds = {file.relative_to(root).as_posix(): read_build_settings(file, root) for file in files.values()}
     for data in assignment.data:
         is_read_by_build = bool(builds) and data.module_path.startswith("src/")
         if data.path == _JUNIT_FILE and not is_read_by_build:
@@ -44,20 +45,12 @@ def read_builds(assignment: Assignment) -> dict[str, BuildSettings]:
     return builds
 
 
-def _select_first_of_each_folder(build_files: tuple[str, ...]) -> list[Path]:
-    """Return one build file for each module, which may have both Maven's and Gradle's."""
-    by_folder = {}
-    for file in map(Path, reversed(build_files)):  # backwards, so that the first file replaces the others
-        by_folder[file.parent] = file
-    return list(reversed(by_folder.values()))
-
-
 def merge_builds(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> BuildSettings:
     """Return the options of all modules with tests together: their requests differ only in files."""
-    not_applied: list[tuple[str, str]] = []
-    for build in builds.values():
-        not_applied += build.not_applied
-    tested = _select_tested(assignment, builds)
+    not_applied = [each for build in builds.values() for each in build.not_applied]
+    tested = builds
+    if files := {find_build_file(source.path, builds) for source in assignment.select(Role.TEST)}:
+        tested = {file: build for file, build in builds.items() if file in {*files, _WHOLE_PROJECT}}
     properties: dict[str, str] = {}
     implicit_properties: dict[str, str] = {}
     for file, build in tested.items():
@@ -78,17 +71,6 @@ def merge_builds(assignment: Assignment, builds: Mapping[str, BuildSettings]) ->
         not_applied=tuple(not_applied),
         implicit_properties=implicit_properties,
     )
-
-
-def _select_tested(
-    assignment: Assignment, builds: Mapping[str, BuildSettings]
-) -> Mapping[str, BuildSettings]:
-    """Return the builds of the modules with unit tests; all of them if there are no unit tests."""
-    tested_files = {find_build_file(source.path, builds) for source in assignment.select(Role.TEST)}
-    if not tested_files:
-        return builds
-    tested_files.add(_WHOLE_PROJECT)
-    return {file: build for file, build in builds.items() if file in tested_files}
 
 
 def list_warnings(build: BuildSettings) -> list[str]:

@@ -5,11 +5,9 @@ from __future__ import annotations
 import os
 import posixpath
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from xml.etree import ElementTree
-
-import attrs
 
 from cluster.errors import ConfigError
 from cluster.projects.checkstyle import MAIN, ROOT, CheckstyleRun
@@ -25,20 +23,11 @@ _CHECKS = re.escape("com.puppycrawl.tools.checkstyle.checks")
 _FILE_PROPERTIES = frozenset({"file", "headerFile", "url"})
 _PROPERTY = re.compile(r"\$\{([^${}]*)\}")
 _URL = re.compile(r"(?:https?|ftp)://", re.IGNORECASE)
-_ESCAPE = re.compile(r"\\u(?P<code>[0-9a-fA-F]{4})|\\(?P<character>.)")
-_CONTROL_CHARACTERS = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
+_ESCAPE = re.compile(r"\\u([0-9a-fA-F]{4})|\\(.)")
+_CONTROLS = {"t": "\t", "n": "\n", "r": "\r", "f": "\f"}
 _ENCODING = re.compile(rb"""<\?xml[^>]{0,200}?\sencoding\s*=\s*["']([\w.-]{1,40})""")
 _VALUE_MAX = 4000
 _FILES_MAX = 100
-
-
-@attrs.frozen
-class _Property:
-    """A `property` element of a module, with the variables in its value expanded."""
-
-    module: ElementTree.Element
-    name: str
-    value: str
 
 
 def normalize_location(location: str, folder: str = "") -> str:
@@ -79,11 +68,13 @@ class ConfigurationReader:
         checker = self._parse(config)
         variables = _select_implicit(run, checker, variables) | variables
         top_level = {}
-        for setting in _list_properties(checker, variables):
-            if setting.name in _FILE_PROPERTIES:
-                self._add_named(config, setting.module, setting.value)
-            if setting.module is checker:
-                top_level[setting.name] = setting.value
+        for module in checker.iter("module"):
+            for element in module.iterfind("property"):
+                name, value = element.get("name", ""), _expand(element, variables)[:_VALUE_MAX]
+                if value and name in _FILE_PROPERTIES:
+                    self._add_named(config, module, value)
+                if value and module is checker:
+                    top_level[name] = value
         self.severities[config] = top_level.get("severity", "error").lower()
         return StyleRun(
             config=config,
@@ -153,9 +144,8 @@ class ConfigurationReader:
                 return path
         path = location.removeprefix("classpath:").lstrip("/")
         if (content := self._read_resource(path)) is None:
-            check_named_path(
-                normalize_location(location, search_path[0]), self._top, "a setting of Checkstyle"
-            )
+            path = normalize_location(location, search_path[0])
+            check_named_path(path, self._top, "a setting of Checkstyle")
             return ""
         self._files[path] = content
         return path
@@ -192,43 +182,25 @@ def _select_implicit(
     run: CheckstyleRun, checker: ElementTree.Element, variables: Mapping[str, str]
 ) -> dict[str, str]:
     """Return those of the build tool's own variables that the configuration or another variable uses."""
-    values = list(variables.values())
-    values += [element.get("value", "") for element in checker.iter("property")]
-    used: set[str] = set()
-    for value in values:
-        used.update(_PROPERTY.findall(value))
+    values = [*variables.values(), *(element.get("value", "") for element in checker.iter("property"))]
+    used = {name for value in values for name in _PROPERTY.findall(value)}
     return {name: value for name, value in run.implicit_properties.items() if name in used}
-
-
-def _list_properties(checker: ElementTree.Element, variables: Mapping[str, str]) -> Iterator[_Property]:
-    """Yield the properties of all modules, unless they are empty."""
-    for module in checker.iter("module"):
-        for element in module.iterfind("property"):
-            if value := _expand(element, variables):
-                yield _Property(module, element.get("name", ""), value[:_VALUE_MAX])
 
 
 def _expand(element: ElementTree.Element, variables: Mapping[str, str]) -> str:
     """Return a property's value. As in Checkstyle, its default counts if a variable is undefined."""
     value = element.get("value", "")[:_VALUE_MAX]
-    for name in _PROPERTY.findall(value):
-        is_root = "${" + name + "}" == ROOT
-        if name not in variables and not is_root:
-            return element.get("default", "")
+    if any(found[1] not in variables and found[0] != ROOT for found in _PROPERTY.finditer(value)):
+        return element.get("default", "")
     return _PROPERTY.sub(lambda variable: variables.get(variable[1], ROOT)[:_VALUE_MAX], value)
 
 
 def _unescape(text: str) -> str:
     """Return a value of a properties file. The detour through UTF-16 joins escaped surrogate pairs."""
-    text = _ESCAPE.sub(_decode_escape, text)
+    text = _ESCAPE.sub(
+        lambda found: chr(int(found[1], 16)) if found[1] else _CONTROLS.get(found[2], found[2]), text
+    )
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace")
-
-
-def _decode_escape(escape: re.Match[str]) -> str:
-    if escape["code"]:
-        return chr(int(escape["code"], 16))
-    character = escape["character"]
-    return _CONTROL_CHARACTERS.get(character, character)
 
 
 def _translate_ignored(item: str) -> str:
@@ -237,10 +209,6 @@ def _translate_ignored(item: str) -> str:
         return rf"(?:.*\.)?{re.escape(item)}(?:Check)?"
     if item == "extension":
         return rf"(?!{_CHECKS}).*"
-    if item == "misc":
-        package = _CHECKS
-    elif "." in item:
-        package = re.escape(item)
-    else:  # a category, such as `naming`
-        package = rf"{_CHECKS}\.{re.escape(item)}"
+    category = _CHECKS if item == "misc" else rf"{_CHECKS}\.{re.escape(item)}"  # such as `naming`
+    package = re.escape(item) if "." in item else category
     return rf"{package}\.[^.]+"

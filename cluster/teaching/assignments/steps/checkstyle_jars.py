@@ -119,13 +119,8 @@ def _load(paths: Sequence[Path], version: str) -> CheckstyleJars:
     pom_properties = _read(members, _POM_PROPERTIES) or b""
     if stated := re.search(rb"(?m)^version=([\w.-]+)", pom_properties):
         version = stated[1].decode()
-    return CheckstyleJars(version, jars, _read_release(checker), members)
-
-
-def _read_release(class_file: bytes) -> int:
-    """Return the Java release for which a class was compiled."""
-    major_version = int.from_bytes(class_file[6:8], "big")
-    return major_version - _RELEASE_TO_MAJOR
+    major_version = int.from_bytes(checker[6:8], "big")  # in the header of a class file
+    return CheckstyleJars(version, jars, major_version - _RELEASE_TO_MAJOR, members)
 
 
 def _read(members: Mapping[str, Member], name: str) -> bytes | None:

@@ -39,15 +39,13 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
         java = msgspec.structs.replace(java, parameters=True)
     if build.preview:
         java, missing_preview = _enable_preview(assignment, java, runtimes)
-    if missing_preview:
-        warnings.append(missing_preview)
 
     libraries = resolve_libraries(assignment, runtimes)
     warnings += libraries.warnings
     unit = build_options.choose_unit_options(assignment, build, runtimes)
     warnings += (f"{cause}: set `limits` in assignment.yml" for _verdict, cause in unit.shortfalls)
     unit = junit_options.resolve_junit(assignment, libraries.junit_versions, runtimes, unit)
-    assignment = attrs.evolve(assignment, jars=libraries.jars).with_warnings(*warnings)
+    assignment = attrs.evolve(assignment, jars=libraries.jars).with_warnings(*warnings, missing_preview)
     assignment = prepare_style(assignment, runtimes, java)
 
     jdks = _list_jdks(java, runtimes)
@@ -69,18 +67,16 @@ def _list_jdks(java: JavaSettings, runtimes: Runtimes) -> list[str]:
     """Return the full versions of the cluster's JDKs that may run a submission."""
     versions = sorted({runtime.version for runtime in runtimes.runtimes})
     release = java.version or runtimes.default_java
-    if release is None:
-        return versions
-    return [version for version in versions if feature_release(version) == release]
+    return [version for version in versions if release is None or feature_release(version) == release]
 
 
 def _identify_cluster(jdks: list[str], runtimes: Runtimes) -> object:
     """Return all on the cluster's side that can change a result. The value is only hashed."""
-    libraries = []
-    for library in runtimes.libraries:
-        is_on_all_jdks = set(jdks).issubset(library.java)
-        libraries.append((library.name, library.versions, library.packages, library.digests, is_on_all_jdks))
-    return __version__, jdks, sorted(libraries), msgspec.to_builtins(runtimes.limits)
+    libraries = sorted(
+        (each.name, each.versions, each.packages, each.digests, set(jdks).issubset(each.java))
+        for each in runtimes.libraries
+    )
+    return __version__, jdks, libraries, msgspec.to_builtins(runtimes.limits)
 
 
 def _choose_java(assignment: Assignment, runtimes: Runtimes, warnings: list[str]) -> JavaSettings:

@@ -36,7 +36,9 @@ def remove_annotations(assignment: Assignment) -> Assignment:
 
 def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> Assignment:
     """Return the assignment without the tests that its builds exclude, and with warnings that name them."""
-    if not any(map(_has_filters, builds.values())):
+    if not any(
+        each.tags or each.filters or each.default_filter or each.skips_nested for each in builds.values()
+    ):
         return assignment
     code = assignment.select(Role.TEST, Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
     texts = {source.path: source.text for source in code}
@@ -54,23 +56,16 @@ def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) ->
         counted = ModuleTests(texts, test_files).declared
         remaining = list(filter(filters.excludes, counted))
         removed = [test for test in excluded if test not in remaining]
-        warnings += filters.warn(
-            "tests that it excludes do not count, unless `test_files` lists their file", removed
-        )
+        remark = "tests that it excludes do not count, unless `test_files` lists their file"
+        warnings += filters.warn(remark, removed)
         warnings += filters.doubt("it excludes tests that can't be removed alone", remaining, counted)
 
     undecided = list(filter(filters.needs_unknown_tags, counted))
     warnings += filters.doubt("its filters may exclude tests with computed tags", undecided, counted)
     overlooked = list(filter(filters.overlooks, counted))
     warnings += filters.doubt("`mvn test` skips tests for the name of their class", overlooked, counted)
-    sources = [
-        attrs.evolve(source, text=texts.get(source.path, source.text)) for source in assignment.sources
-    ]
+    sources = [attrs.evolve(each, text=texts.get(each.path, each.text)) for each in assignment.sources]
     return attrs.evolve(assignment, sources=tuple(sources), warnings=tuple(warnings))
-
-
-def _has_filters(build: BuildSettings) -> bool:
-    return bool(build.tags or build.filters or build.default_filter or build.skips_nested)
 
 
 class _Filters:
@@ -82,12 +77,8 @@ class _Filters:
         self._assignment = assignment
         self._builds = builds
         self._tests = tests
-        self._build_file_by_source: dict[str, str] = {}
-        for source in assignment.select(Role.TEST):
-            build_file = find_build_file(source.path, builds)
-            is_listed = source.reason == FILE
-            if build_file and not is_listed:
-                self._build_file_by_source[source.path] = build_file
+        unlisted = (source.path for source in assignment.select(Role.TEST) if source.reason != FILE)
+        self._build_files = {path: find_build_file(path, builds) for path in unlisted}
 
     def excludes(self, test: TaggedTest) -> bool:
         """Whether the build excludes a test. A teacher who gives it points by name wants it to count."""
@@ -105,11 +96,8 @@ class _Filters:
 
     def warn(self, remark: str, tests: list[TaggedTest]) -> list[str]:
         """Return a warning that names the tests and their build file, if there are any tests."""
-        if not tests:
-            return []
-        build_file = self._build_file_by_source[tests[0].file]
-        names = [str(test) for test in tests]
-        return [f"{build_file}: {remark}: {abbreviate(names)}"]
+        names = abbreviate([str(test) for test in tests])
+        return [f"{self._build_files[tests[0].file]}: {remark}: {names}"] if tests else []
 
     def doubt(self, remark: str, tests: list[TaggedTest], counted: Sequence[TaggedTest]) -> list[Doubt]:
         """Return a doubt whether these tests count. They do if no other test is counted."""
@@ -122,20 +110,13 @@ class _Filters:
         return [Doubt(self.warn(remark, tests)[0], (Answer("They count", {"test_files": files}), omit))]
 
     def _find_build(self, test: TaggedTest) -> BuildSettings:
-        build_file = self._build_file_by_source.get(test.file)
-        if build_file is None:
+        """Return a test's build, without the filters that a command such as `mvn -Dtest` replaces."""
+        if not (build_file := self._build_files.get(test.file)):
             return BuildSettings()
-        return self._drop_overridden(self._builds[build_file], test)
-
-    def _drop_overridden(self, build: BuildSettings, test: TaggedTest) -> BuildSettings:
-        """Drop the filters that a command of the course's scheme replaces, as `mvn -Dtest` does."""
-        scheme = self._assignment.scheme
-        if not scheme:
-            return build
-        for criterion in scheme.criteria:
-            for selection in criterion.selections:
-                if not selection.contains(test.file, test.test_class, test.method, test.tags or frozenset()):
-                    continue
+        build = self._builds[build_file]
+        criteria = self._assignment.scheme.criteria if self._assignment.scheme else ()
+        for selection in (each for criterion in criteria for each in criterion.selections):
+            if selection.contains(test.file, test.test_class, test.method, test.tags or frozenset()):
                 if any(pattern.tool == "maven" for pattern in selection.included):
                     build = build.without_names()
                 if selection.tags:

@@ -35,11 +35,8 @@ _NAMES_MAX = 4
 
 def list_written(runs: Sequence[SolutionRun]) -> list[str]:
     """Return the files that runs of `Solution.observe` have written."""
-    names: set[str] = set()
-    for run in runs:
-        names.update(run.result.written)
-        names.update(file.name for file in run.result.files_omitted)
-    return sorted(names - {UNLISTED})
+    omitted = {file.name for run in runs for file in run.result.files_omitted}
+    return sorted(omitted.union(*(run.result.written for run in runs)) - {UNLISTED})
 
 
 def review_files(assignment: Assignment, solution: Solution) -> Rounds[Doubt | None]:
@@ -74,9 +71,8 @@ def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Dou
         return None
     example = max(cases[:OBSERVED_MAX], key=lambda case: len(case.stdin.strip()))  # most likely to matter
     passes_now = ARGUMENT in settings.outputs
-    for input_file, passes_output in product(
-        _list_inputs(assignment, solution), (passes_now, not passes_now)
-    ):
+    inputs = _list_inputs(assignment, solution)
+    for input_file, passes_output in product(inputs, (passes_now, not passes_now)):
         probe, *connected = _connect(assignment, [example, *cases], input_file, passes_output=passes_output)
         if not (yield from _is_connected(assignment, solution, probe, passes_output=passes_output)):
             continue
@@ -92,10 +88,11 @@ def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Dou
         if not change:  # the settings are right, and the cause is another
             return None
         if passed:
-            return Doubt(
-                "the solution works only with another `input_file` or `output_file`",
-                (_offer(assignment, "Programs use files as it does", change), Answer("Correct the solution")),
+            answers = (
+                _offer(assignment, "Programs use files as it does", change),
+                Answer("Correct the solution"),
             )
+            return Doubt("the solution works only with another `input_file` or `output_file`", answers)
     return None
 
 

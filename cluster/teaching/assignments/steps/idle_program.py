@@ -6,35 +6,38 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 import attrs
-import msgspec
 
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.teaching.assignments.cases import offer_no_points
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
-from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.points.scorer import score_results
 from cluster.teaching.scoring.tasks.requests import Requests
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 _MAIN_CLASS = "IdleProgram"
 _SOURCE = f"public class {_MAIN_CLASS} {{ public static void main(String[] args) {{ }} }}"
-_FAILED = CaseResult(Verdict.WRONG_ANSWER)
 
 
 def check_idle_program(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     """Return the rubric with a warning for each reason why an empty `main` earns points."""
-    cases = _select_passable(rubric.assignment)
-    if not cases:
+    if not (cases := _select_passable(rubric.assignment)):
         return rubric
     runs = yield from _run(rubric.assignment, environment, cases)
-    return attrs.evolve(rubric, warnings=(*rubric.warnings, *_warn(rubric, _score(rubric, runs))))
+    # The baseline has already tried the unit tests with an empty submission.
+    units = [ProgramOutcome(Verdict.COMPILE_ERROR)] if rubric.assignment.tests else []
+    all_runs = tuple(
+        runs.get(case.name, CaseResult(Verdict.WRONG_ANSWER)) for case in rubric.assignment.cases
+    )
+    grade = score_results(rubric, [*units, ProgramOutcome(Verdict.OK, runs=all_runs)])
+    return rubric.with_warnings(*_warn(rubric, grade))
 
 
 def _select_passable(assignment: Assignment) -> list[Case]:
@@ -45,11 +48,10 @@ def _select_passable(assignment: Assignment) -> list[Case]:
     for case in assignment.cases:
         # A call needs its method. So does a driver, for which the teacher may expect only that it succeeds.
         needs_students_code = case.call or (
-            _get_main_class(assignment, case) in drivers and not case.is_derived
+            assignment.get_main_class(case) in drivers and not case.is_derived
         )
-        accepts_any = case.expected is None and not (
-            case.launch or assignment.checker or assignment.interactor
-        )
+        is_judged = case.launch or assignment.checker or assignment.interactor
+        accepts_any = case.expected is None and not is_judged
         if accepts_any and not case.output_files:  # the teacher has chosen that, or has a doubt about it
             continue
         required_files = {file.path for file in case.output_files if not file.may_be_missing}
@@ -57,12 +59,6 @@ def _select_passable(assignment: Assignment) -> list[Case]:
         if not (needs_students_code or needs_new_file or _needs_printed_text(assignment, case)):
             cases.append(case)
     return cases
-
-
-def _get_main_class(assignment: Assignment, case: Case) -> str:
-    if case.launch:
-        return case.launch.main_class
-    return case.main_class or assignment.settings.common_main_class
 
 
 def _needs_printed_text(assignment: Assignment, case: Case) -> bool:
@@ -84,24 +80,12 @@ def _run(
         if case.launch:
             case = attrs.evolve(case, launch=attrs.evolve(case.launch, main_class=_MAIN_CLASS))
         probes.append(attrs.evolve(case, main_class=""))
-    settings = msgspec.structs.replace(assignment.settings, main_class=_MAIN_CLASS, stop=False)
-    alone = attrs.evolve(assignment, sources=(), cases=tuple(probes), settings=settings)
-    requests = Requests(alone, environment)
+    alone = attrs.evolve(assignment, sources=(), cases=tuple(probes))
+    requests = Requests(alone.with_settings(main_class=_MAIN_CLASS, stop=False), environment)
     tasks = requests.build_tasks(Contents({f"{_MAIN_CLASS}.java": _SOURCE}, {}, ()))
     jobs = yield from requests.run(tasks.cases)
-    runs: list[CaseResult] = []
-    for job in jobs:
-        runs += job.runs
+    runs = (run for job in jobs for run in job.runs)
     return {case.name: run for case, run in zip(cases, runs, strict=True)}
-
-
-def _score(rubric: Rubric, runs: dict[str, CaseResult]) -> Grade:
-    results = []
-    if rubric.assignment.tests:  # the baseline has already tried them with an empty submission
-        results.append(ProgramOutcome(Verdict.COMPILE_ERROR))
-    all_runs = tuple(runs.get(case.name, _FAILED) for case in rubric.assignment.cases)
-    results.append(ProgramOutcome(Verdict.OK, runs=all_runs))
-    return score(rubric, Submission(Student(""), ()), results, ())
 
 
 def _warn(rubric: Rubric, grade: Grade) -> Iterator[Notice]:

@@ -17,6 +17,7 @@ from cluster.teaching.scoring.model.assignment import Assignment, Environment, R
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.requests import Requests
 from cluster.wire.runtimes import parse_version
@@ -39,7 +40,9 @@ def resolve_junit(
 ) -> UnitOptions:
     """Add the newest declared JUnit, unless the cluster's is as new: that one starts faster."""
     version = max(versions, key=parse_version, default="")
-    if not assignment.tests or not _is_newer_than_offered(version, runtimes):
+    offered = next((library.versions for library in runtimes.libraries if library.name == "junit5"), ())
+    # A newer patch adds no API.
+    if not (assignment.tests and offered and parse_version(version)[:2] > parse_version(offered[0])[:2]):
         return options
     options = attrs.evolve(options, junit_version=version)
     if not assignment.settings.unprotected:
@@ -50,16 +53,6 @@ def resolve_junit(
     except DependencyError as error:
         return attrs.evolve(options, junit_error=str(error))
     return attrs.evolve(options, junit_jars={jar.name: jar.read_bytes() for jar in jars})
-
-
-def _is_newer_than_offered(version: str, runtimes: Runtimes) -> bool:
-    offered = next((library.versions for library in runtimes.libraries if library.name == "junit5"), ())
-    return bool(offered) and _parse_minor_release(version) > _parse_minor_release(offered[0])
-
-
-def _parse_minor_release(version: str) -> tuple[int, ...]:
-    """Return a version without its patch number: a patch adds no API."""
-    return parse_version(version)[:2]
 
 
 def _declare_junit(assignment: Assignment, version: str) -> Declarations:
@@ -76,14 +69,8 @@ def _declare_junit(assignment: Assignment, version: str) -> Declarations:
 
 def probe_junit(environment: Environment, queue: JobQueue) -> Generator[Step, Any, Environment]:
     """Drop the project's own JUnit if the cluster can't run a trivial test with it."""
-    unit = environment.unit
-    if unit.junit_jars and (error := (yield from _probe(environment, queue))):
-        unit = attrs.evolve(unit, junit_jars={}, junit_error=f"the cluster can't run it: {error}")
-    return attrs.evolve(environment, unit=unit)
-
-
-def _probe(environment: Environment, queue: JobQueue) -> Generator[Step, Any, str]:
-    """Return why a trivial test does not pass with the project's JUnit; empty if it does."""
+    if not environment.unit.junit_jars:
+        return environment
     unit = UnitOptions(junit_jars=environment.unit.junit_jars)
     test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST, "")
     requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
@@ -91,7 +78,8 @@ def _probe(environment: Environment, queue: JobQueue) -> Generator[Step, Any, st
     try:
         (result,) = yield from queue.run(requests.run(tasks))
     except (ConfigError, JobError) as error:
-        return str(error)
+        result = ProgramOutcome(Verdict.REFUSED, str(error))
     if result.verdict == Verdict.OK:
-        return ""
-    return result.message or result.verdict
+        return environment
+    cause = f"the cluster can't run it: {result.message or result.verdict}"
+    return attrs.evolve(environment, unit=attrs.evolve(environment.unit, junit_jars={}, junit_error=cause))

@@ -92,9 +92,6 @@ def _doubt(assignment: Assignment, file: DataFile) -> Doubt:
     given = confirm(f"programs update {path}", "Programs update it")
     leftover = Answer("A run has left it, and programs start without it", {"leave_out": [path]})
     expected = _collect_lines(_list_expected(assignment, file))
-    answers = (
-        (leftover, given)
-        if expected and expected.isdisjoint(file.content.splitlines())
-        else (given, leftover)
-    )
+    is_left = expected and expected.isdisjoint(file.content.splitlines())
+    answers = (leftover, given) if is_left else (given, leftover)
     return Doubt(f"{path} is an output file, and programs start with its text", answers)

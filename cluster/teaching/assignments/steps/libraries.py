@@ -57,17 +57,14 @@ class Libraries:
         Raises:
             ConfigError: the cluster lacks one that `assignment.yml` lists, or that only the JVM would miss.
         """
-        missing = [
-            dependency for dependency in declared.dependencies if not _is_built_in(dependency, runtimes)
-        ]
+        missing = [each for each in declared.dependencies if not _is_built_in(each, runtimes)]
         if missing and origin == FILE:
             raise SettingError("dependencies", str(error)) from error
         if any(dependency.scope == "runtime" for dependency in missing):
             raise ConfigError(f"{origin}: {error}") from error
         self.resolution_error = f"{origin}: {error}"
         self.warnings.append(f"{origin}: the cluster's own libraries are used instead: {error}")
-        has_replacements = bool(declared.dependencies) and not missing
-        if has_replacements:
+        if declared.dependencies and not missing:  # the cluster has a replacement for each
             return
         self.unresolved = self.resolution_error
         self.unresolved_groups += [dependency.group for dependency in missing]
@@ -76,11 +73,7 @@ class Libraries:
 
 
 def resolve_libraries(assignment: Assignment, runtimes: Runtimes) -> Libraries:
-    """Return the assignment's own jars with those of its dependencies.
-
-    Raises:
-        ConfigError: grading can't do without a dependency that is unresolved.
-    """
+    """Return the assignment's own jars with those of its dependencies. It raises as `fall_back` does."""
     libraries = Libraries(dict(assignment.jars))
     for origin, declared in _read_declarations(assignment):
         if isinstance(declared, DependencyError):
@@ -103,8 +96,7 @@ def _read_declarations(assignment: Assignment) -> Iterator[tuple[str, Declaratio
         except DependencyError as error:
             raise SettingError("dependencies", str(error)) from error
         return
-    build_files = [Path(file) for file in assignment.build_files]
-    for file, declared in read_build_files(build_files).items():
+    for file, declared in read_build_files([Path(each) for each in assignment.build_files]).items():
         yield file.name, declared
 
 

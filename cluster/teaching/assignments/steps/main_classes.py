@@ -10,16 +10,15 @@ import glob
 from collections.abc import Iterable, Iterator, Sequence
 
 import attrs
-import msgspec
 
 from cluster.formatting import abbreviate
 from cluster.source.declarations import has_entry_point, list_classes
-from cluster.source.java_text import find_main_classes, fingerprint
+from cluster.source.java_text import fingerprint
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.java_names import collect_words
+from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, strip_nested
 from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
@@ -41,7 +40,7 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
     if not cases or not drivers:
         return assignment
     started = yield from _find_started_class(assignment, solution, cases[0], drivers)
-    driver = _find_declaring_source(started, drivers)
+    driver = next((each for each in drivers if strip_nested(started) in list_classes([each.text])), None)
     is_exercise = assignment.shown is not None
     if driver is None:
         doubts = _doubt_renamed_starter(assignment, solution, drivers) if is_exercise else ()
@@ -61,7 +60,7 @@ def _doubt_renamed_starter(
 
     `grade` needs no such rule, because there the submissions show who writes the class.
     """
-    own = [name for text in solution.sources for name in find_main_classes(text)]
+    own = collect_main_classes(solution.sources)
     if not own or assignment.settings.main_class or assignment.select(Role.STUDENT, Role.UNDECIDED):
         return
     used = collect_words(solution.sources)
@@ -107,7 +106,7 @@ def _pin(assignment: Assignment, cases: Sequence[Case], name: str) -> Assignment
     """Start a class that no submission can replace."""
     if assignment.settings.main_class:
         return _set_main_class(assignment, cases, name)
-    return attrs.evolve(assignment, settings=msgspec.structs.replace(assignment.settings, main_class=name))
+    return assignment.with_settings(main_class=name)
 
 
 def prefer_started_class(assignment: Assignment, runs: Sequence[SolutionRun]) -> Assignment:
@@ -146,30 +145,16 @@ def _list_drivers(assignment: Assignment, solution: Solution) -> Iterator[Source
             yield source
 
 
-def _find_declaring_source(class_name: str, sources: Iterable[SourceFile]) -> SourceFile | None:
-    top_level_class = class_name.partition("$")[0]
-    for source in sources:
-        if top_level_class in list_classes([source.text]):
-            return source
-    return None
-
-
 def _list_main_classes(sources: Iterable[SourceFile]) -> list[str]:
-    names: list[str] = []
-    for source in sources:
-        names += find_main_classes(source.text)
-    return names
+    return collect_main_classes(source.text for source in sources)
 
 
 def _lock(assignment: Assignment, driver: SourceFile) -> Assignment:
     """Make a part of the starter code a provided class that students still see."""
     locked = attrs.evolve(driver, role=Role.PROVIDED, reason="the solution's run starts it")
     provided = (*assignment.settings.provided_files, driver.path)
-    return attrs.evolve(
-        assignment,
-        sources=tuple(locked if source is driver else source for source in assignment.sources),
-        settings=msgspec.structs.replace(assignment.settings, provided_files=provided),
-    )
+    sources = tuple(locked if source is driver else source for source in assignment.sources)
+    return attrs.evolve(assignment, sources=sources).with_settings(provided_files=provided)
 
 
 def _set_main_class(assignment: Assignment, cases: Sequence[Case], name: str) -> Assignment:

@@ -11,7 +11,6 @@ from cluster.api.returned_files import describe_omission
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types
-from cluster.source.java_text import find_main_classes
 from cluster.teaching.assignments.cases import CaseFiles, offer_no_points, select_programs
 from cluster.teaching.assignments.steps.file_settings import find_file_settings
 from cluster.teaching.assignments.steps.solution_runs import (
@@ -31,8 +30,8 @@ from cluster.teaching.scoring.points.case_review import CaseReview, decode_outpu
 from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
 from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import split_errors
+from cluster.teaching.scoring.points.java_names import collect_main_classes
 from cluster.teaching.scoring.points.locales import explain_case, offer_locale
-from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
 from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.teaching.scoring.points.zeros import RAISE_LIMITS, choose_main_class
@@ -73,8 +72,8 @@ def check_success(assignment: Assignment, solution: Solution, runs: Sequence[Sol
         return
     job = failed[0].job
     hints = filter(None, [job.hint, job.library_hint])
-    if errors := _list_compiler_errors(job)[:_COMPILER_LINES]:
-        raise DetailedConfigError("the solution does not compile:", *errors, *hints)
+    if errors := "".join(message for _file, message in split_errors(job.compiler_text)).splitlines():
+        raise DetailedConfigError("the solution does not compile:", *errors[:_COMPILER_LINES], *hints)
     own_files = select_own_files(assignment, solution.contents.sources)
     lines = [f"{run.label}: {_describe_failure(run, own_files)}" for run in failed[:_FAILURES_MAX]]
     cause = f"the solution fails in {lines[0]}"
@@ -105,19 +104,9 @@ def _describe_failure(run: SolutionRun, own_files: set[str]) -> str:
     return f"{message}, at {place}" if place else message
 
 
-def _list_compiler_errors(job: ProgramOutcome) -> list[str]:
-    """Return the lines of the compiler's errors, without its warnings."""
-    if not job.compilation:
-        return []
-    return "".join(message for _file, message in split_errors(job.compilation.text)).splitlines()
-
-
 def _refuse_start(assignment: Assignment, solution: Solution, cause: str) -> None:
     """Offer a class to start: one of the solution's, or else a supplied one."""
-    own, every = (
-        [name for text in texts for name in find_main_classes(text)]
-        for texts in (solution.sources, solution.texts)
-    )
+    own, every = map(collect_main_classes, (solution.sources, solution.texts))
     renaming = suggest_renaming(assignment, solution.sources) if own else ()
     _offer(assignment, cause, [*renaming, choose_main_class(assignment, own or every)] if every else [])
 
@@ -131,25 +120,21 @@ def _advise_on_crash(assignment: Assignment, solution: Solution) -> str:
 
 def check_written(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> Rounds[None]:
     """Refuse an entry of `output_file` that no test has."""
-    known: set[str] = set()
-    for run in runs:
-        known.update(run.result.written)
-    for case in assignment.cases:
-        known.update(file.path for file in case.output_files if file.expected is not None)
+    known = {path for run in runs for path in run.result.written}
+    known |= {
+        file.path for case in assignment.cases for file in case.output_files if file.expected is not None
+    }
     unwritten = [path for path in assignment.settings.output_paths if path not in known]
     if not unwritten:
         return
     _refuse(assignment, (yield from find_file_settings(assignment, solution)))
-    raise SettingError(
-        "output_file", f"the solution writes {abbreviate(unwritten)} in no test: correct the name"
-    )
+    problem = f"the solution writes {abbreviate(unwritten)} in no test: correct the name"
+    raise SettingError("output_file", problem)
 
 
 def check_comparable(solution: Solution, runs: Sequence[SolutionRun]) -> None:
     """Refuse outputs that a right program would not have, or that an empty method has too."""
-    declared: set[str] = set()
-    for text in solution.texts:
-        declared.update(find_declared_types(text))
+    declared = {name for text in solution.texts for name in find_declared_types(text)}
     problems = []
     for run in runs:
         if address := _find_address(_join_compared_text(run), declared):
@@ -178,9 +163,7 @@ def _find_address(text: str, declared: set[str]) -> str:
     """Return the first result of `Object.toString` in a text. An e-mail address can look like one."""
     for address in _ADDRESS.finditer(text):
         name = address["type"]
-        is_array = name.startswith(("[", ";"))
-        is_class = name == "Object" or "$" in name or name in declared
-        if is_array or is_class:
+        if name.startswith(("[", ";")) or name == "Object" or "$" in name or name in declared:
             return address.group()
     return ""
 
@@ -194,8 +177,7 @@ def _describe_unusable_call(run: SolutionRun) -> str:
             f"{run.label} returns and prints nothing, so an empty method would pass: end it with what it "
             "changes, as in `int[] a = {2, 1}; Sorter.sort(a); a`"
         )
-    opaque_class = outcome.find_opaque_class()
-    if opaque_class is not None:
+    if (opaque_class := outcome.find_opaque_class()) is not None:
         return (
             f"{run.label}: its value has an object of {opaque_class or 'a class'} without `toString`, which "
             "cannot be compared: end the call with a method or a field, or list the class under "

@@ -34,6 +34,7 @@ from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.dialogs import offer_dialogs
+from cluster.teaching.scoring.points.java_names import strip_package
 from cluster.teaching.scoring.points.legacy_text import (
     convert_expected,
     convert_text,
@@ -137,9 +138,8 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
             confirm("outputs do not depend on the date", "The outputs stay the same while you grade"),
             Answer("Give the date in the input"),
         )
-        yield Doubt(
-            "the solution reads the date, so the expected outputs may be wrong later", answers[::order]
-        )
+        cause = "the solution reads the date, so the expected outputs may be wrong later"
+        yield Doubt(cause, answers[::order])
     supplied = {*assignment.data_paths, *assignment.settings.output_paths}
     supplied.update(case.input_path for case in assignment.cases)
     literals = set(map(normalize_path, solution.literals))
@@ -148,9 +148,8 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
             confirm(f"only the solution has {' '.join(private)}", "Students submit their own, or need none"),
             Answer("Move it beside the inputs"),
         )
-        yield Doubt(
-            f"the solution names {abbreviate(private)}, which submissions do not get", answers[::order]
-        )
+        cause = f"the solution names {abbreviate(private)}, which submissions do not get"
+        yield Doubt(cause, answers[::order])
 
 
 def _name_classes(case: Case, classes: Sequence[str]) -> Case:
@@ -164,30 +163,18 @@ def _name_classes(case: Case, classes: Sequence[str]) -> Case:
 def _select_used_classes(code: str, classes: Sequence[str]) -> tuple[str, ...]:
     """Return the classes that some code names, in its order. A qualified name rules out its namesakes."""
     words = find_identifiers(code)
-    named = [name for name in classes if _strip_package(name) in words]
-    qualified = {_strip_package(name): name for name in named if "." in name and name in code}
-    positions = {}
-    for name in named:
-        simple_name = _strip_package(name)
-        is_ruled_out = simple_name in qualified and qualified[simple_name] != name
-        if not is_ruled_out:
-            positions[name] = code.find(simple_name)
-    return tuple(sorted(positions, key=lambda name: positions[name]))
-
-
-def _strip_package(class_name: str) -> str:
-    return class_name.rpartition(".")[2]
+    named = [name for name in classes if strip_package(name) in words]
+    qualified = {strip_package(name): name for name in named if "." in name and name in code}
+    used = (name for name in named if qualified.get(strip_package(name), name) == name)
+    return tuple(sorted(used, key=lambda name: code.find(strip_package(name))))
 
 
 def _retry_as_void(
     assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]
 ) -> Rounds[list[SolutionRun]]:
     """Run the calls that do not compile as values again, as statements."""
-    cases = []
-    for run in runs:
-        if run.case.call and run.result.verdict == Verdict.COMPILE_ERROR:
-            statement = attrs.evolve(run.case.call, is_void=True)
-            cases.append(attrs.evolve(run.case, call=statement))
+    broken = (run.case for run in runs if run.result.verdict == Verdict.COMPILE_ERROR)
+    cases = [attrs.evolve(case, call=attrs.evolve(case.call, is_void=True)) for case in broken if case.call]
     if not cases:
         return list(runs)
     retried = yield from solution.run(assignment, cases)
@@ -208,10 +195,8 @@ def _locate_prompts(assignment: Assignment) -> Assignment:
         attrs.evolve(case, prompts=find_prompts(outputs.get(case.name, ""), prompts))
         for case in assignment.cases
     ]
-    too_long = [
-        case.name for case in cases if case.prompts and len(case.expected or b"") > _PROMPTED_OUTPUT_MAX
-    ]
-    if too_long:
+    prompted = (case for case in cases if case.prompts)
+    if too_long := [case.name for case in prompted if len(case.expected or b"") > _PROMPTED_OUTPUT_MAX]:
         raise SettingError(
             "prompts",
             f"the output of {abbreviate(too_long)} has more than {_PROMPTED_OUTPUT_MAX} bytes: shorten it",
@@ -263,12 +248,8 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
     both forms pass.
     """
     files = CaseFiles(assignment)
-    cases = [
-        case
-        for case in select_programs(assignment.cases)
-        if files.get_outputs(case) and expects_legacy_text(case)
-    ]
-    if not cases:
+    with_files = filter(files.get_outputs, select_programs(assignment.cases))
+    if not (cases := [case for case in with_files if expects_legacy_text(case)]):
         return assignment
     has_judge = assignment.checker or assignment.interactor
     if solution:
@@ -276,19 +257,13 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
             return assignment
         return assignment.with_cases(map(_convert_with_input, cases))
     if not has_judge and _can_accept_both(assignment, cases):
-        return assignment.with_cases(
-            attrs.evolve(convert_expected(each), converts_output=True) for each in cases
-        )
+        converted = map(convert_expected, cases)
+        return assignment.with_cases(attrs.evolve(each, converts_output=True) for each in converted)
     paths = [path for case in cases for path in files.get_outputs(case)]
-    return assignment.with_warnings(
-        Doubt(
-            f"{abbreviate(paths)} is not UTF-8 with line feeds, and programs must write the same bytes",
-            (
-                Answer("Save the tests' files as UTF-8 with line feeds"),
-                confirm(f"bytes of {paths[0]}", "The task asks for these bytes"),
-            ),
-        )
-    )
+    cause = f"{abbreviate(paths)} is not UTF-8 with line feeds, and programs must write the same bytes"
+    save = Answer("Save the tests' files as UTF-8 with line feeds")
+    keep = confirm(f"bytes of {paths[0]}", "The task asks for these bytes")
+    return assignment.with_warnings(Doubt(cause, (save, keep)))
 
 
 def _can_accept_both(assignment: Assignment, cases: Sequence[Case]) -> bool:

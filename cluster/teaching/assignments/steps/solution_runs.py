@@ -12,10 +12,9 @@ import msgspec
 
 from cluster.errors import ConfigError, JobError
 from cluster.source.declarations import find_identifiers
-from cluster.source.java_text import find_literals
 from cluster.teaching.assignments.cases import list_input_words
 from cluster.teaching.assignments.data_files import may_open_files
-from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import (
     ANY_FILE,
     Assignment,
@@ -28,6 +27,7 @@ from cluster.teaching.scoring.model.settings import CompareSettings
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
+from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.points.output_files import compare_content, compare_files
 from cluster.teaching.scoring.points.outputs import shorten
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, WrittenFile
@@ -54,7 +54,6 @@ class SolutionRun:
 
     @property
     def output(self) -> bytes:
-        """The standard output of this run."""
         return self.result.output
 
     @property
@@ -89,7 +88,6 @@ class SolutionRun:
         return not compare_content(self.case.expected, self.output, compare)
 
     def add_written(self, files: Mapping[str, bytes]) -> SolutionRun:
-        """Return this run with further files."""
         added = (WrittenFile(path, base64.b64encode(content).decode()) for path, content in files.items())
         result = msgspec.structs.replace(self.result, files=(*self.result.files, *added))
         return attrs.evolve(self, result=result)
@@ -109,9 +107,7 @@ class SolutionRun:
         if file.expected is not None:
             return file
         content = self.result.written.get(file.path)
-        if content is None:
-            return OutputFile(file.path, b"", may_be_missing=True)
-        return OutputFile(file.path, content)
+        return OutputFile(file.path, content or b"", may_be_missing=content is None)
 
 
 class Solution:
@@ -129,25 +125,16 @@ class Solution:
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
         self.environment = environment
         try:
-            modules = dict.fromkeys(assignment.modules, ())
-            self.contents = (
-                contents_of(assignment.solution, modules=modules) if assignment.solution else EMPTY
-            )
+            self.contents = read_project(assignment.solution, assignment) if assignment.solution else EMPTY
         except JobError as error:
             raise ConfigError(f"the solution cannot be run: {error}") from error
         self.sources = list(self.contents.sources.values())
         supplied = [source.text for source in assignment.select(Role.PROVIDED, Role.FALLBACK)]
         self.texts = self.sources + supplied
-        self.literals: set[str] = set()
-        self.words: set[str] = set()
-        for text in self.texts:
-            self.literals.update(find_literals(text))
-            self.words.update(find_identifiers(text))
-        for case in assignment.cases:
-            if case.call:
-                self.words.update(find_identifiers(case.call.text))
-        calls = (case.call.text for case in assignment.cases if case.call)
-        self.may_use_files = may_open_files(assignment, [*self.texts, *calls])
+        self.literals = collect_literals(self.texts)
+        code = [*self.texts, *(case.call.text for case in assignment.cases if case.call)]
+        self.words = {word for text in code for word in find_identifiers(text)}
+        self.may_use_files = may_open_files(assignment, code)
         self.may_write = any(map(_WRITING.search, self.words))
 
     def run(
@@ -155,12 +142,10 @@ class Solution:
     ) -> Rounds[list[SolutionRun]]:
         """Run some tests. Each value of `repeat` has its own entries in the result cache."""
         runs = yield from self._run_together(assignment, cases, repeat)
-        complete_runs = []
-        for run in runs:
+        for at, run in enumerate(runs):
             if run.is_cut and len(runs) > 1:  # the tests of a job share the room for outputs
-                (run,) = yield from self._run_together(assignment, [run.case], repeat)
-            complete_runs.append(run)
-        return complete_runs
+                (runs[at],) = yield from self._run_together(assignment, [run.case], repeat)
+        return runs
 
     def observe(self, assignment: Assignment, cases: Sequence[Case]) -> Rounds[list[SolutionRun]]:
         """Run some tests, and return each run with all files that it has written."""
@@ -176,11 +161,9 @@ class Solution:
         unchanged = [file for file in assignment.data if written.isdisjoint(file.paths)]
         suspects = sorted(unchanged, key=lambda file: named.isdisjoint(file.paths))[:_SUSPECTS_MAX]
         writers = [next((at for at, own in enumerate(words) if own & {*file.paths}), 0) for file in suspects]
+        clean = map(assignment.without_data, suspects)
         trials = yield from gather(
-            [
-                self.watch(assignment.without_data(file), [cases[at]])
-                for file, at in zip(suspects, writers, strict=True)
-            ]
+            [self.watch(each, [cases[at]]) for each, at in zip(clean, writers, strict=True)]
         )
         for file, at, (trial,) in zip(suspects, writers, trials, strict=True):
             paths = (path for path in file.paths if trial.result.written.get(path) == file.content)
@@ -197,8 +180,7 @@ class Solution:
         self, assignment: Assignment, cases: Sequence[Case], repeat: int
     ) -> Rounds[list[SolutionRun]]:
         environment = attrs.evolve(self.environment, identity=[self.environment.identity, "outputs", repeat])
-        settings = msgspec.structs.replace(assignment.settings, hidden=())
-        probes = attrs.evolve(assignment, cases=tuple(map(clear_expected, cases)), settings=settings)
+        probes = attrs.evolve(assignment, cases=tuple(map(clear_expected, cases))).with_settings(hidden=())
         requests = ModuleRequests(probes, environment)
         try:
             tasks, _notes = requests.tasks(self.contents)

@@ -16,13 +16,13 @@ from cluster.errors import ConfigError, JobError
 from cluster.limits import MIB
 from cluster.projects.build import read_checkstyle_settings
 from cluster.projects.checkstyle import MAIN, ROOT, TEST, CheckstyleRun, CheckstyleSettings
-from cluster.projects.dependencies import Dependency, DependencyError
+from cluster.projects.dependencies import DependencyError
 from cluster.projects.gradle.checkstyle import LATEST_DEFAULT
 from cluster.projects.layout import GRADLE, MAVEN, find_build_file
 from cluster.projects.plan import plan_java
 from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationReader, normalize_location
 from cluster.teaching.assignments.steps.checkstyle_jars import CheckstyleJars, find_checkstyle
-from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.files.trees import entry_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
@@ -30,22 +30,17 @@ from cluster.teaching.scoring.model.files import DOCUMENT_MAX
 from cluster.teaching.scoring.model.settings import FILE, JavaSettings, StyleSettings
 from cluster.teaching.scoring.model.style import SEVERITIES, Style, StyleRun
 from cluster.teaching.scoring.parts.style.scorer import give_up
-from cluster.wire.runtimes import parse_version
+from cluster.wire.runtimes import feature_release
 
 _LIMITS = {"cpu_s": 60, "wall_s": 120, "compile_s": 60, "memory_bytes": 256 * MIB, "output_bytes": MIB}
 """The limits of a job, where the cluster's default is lower and its maximum allows them."""
 
 _NAMED_ELEMENTS_MAX = 30
+_Roots = tuple[str, str]
+"""The folders of a module's sources and of its tests, from the project's top folder."""
+
 _ANY_JDK = 99
 """Stands for the newest JDK while the cluster reports none."""
-
-
-@attrs.frozen
-class _Roots:
-    """The folders of a module's sources and tests, from the project's top folder."""
-
-    main: str
-    tests: str
 
 
 @attrs.frozen
@@ -69,22 +64,15 @@ def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings
     warnings: list[Notice] = []
     style = None
     try:
-        if modules := list(_read_modules(assignment)):
+        if modules := [
+            each for name in _list_modules(assignment) if (each := _read_module(assignment, name))
+        ]:
             style = _create_style(assignment, modules, runtimes, java, warnings)
+        elif assignment.settings.style is not UNSET:
+            raise ConfigError("no build file has Checkstyle's plugin: name a file in `style: {config: …}`")
     except (ConfigError, JobError) as error:
         warnings = [give_up(assignment, str(error))]  # the others describe a run that does not happen
     return attrs.evolve(assignment, style=style, warnings=(*assignment.warnings, *warnings))
-
-
-def _read_modules(assignment: Assignment) -> Iterator[_Module]:
-    """Yield the modules whose style is checked."""
-    has_plugin = False
-    for name in _list_modules(assignment):
-        if module := _read_module(assignment, name):
-            has_plugin = True
-            yield module
-    if assignment.settings.style is not UNSET and not has_plugin:
-        raise ConfigError("no build file has Checkstyle's plugin: name a file in `style: {config: …}`")
 
 
 def _read_module(assignment: Assignment, name: str) -> _Module | None:
@@ -112,10 +100,7 @@ def _read_module(assignment: Assignment, name: str) -> _Module | None:
 
 
 def _list_modules(assignment: Assignment) -> Sequence[str]:
-    if assignment.modules:
-        return assignment.modules
-    only_module = min((source.module for source in assignment.sources), default="")
-    return [only_module]
+    return assignment.modules or [min((source.module for source in assignment.sources), default="")]
 
 
 def _locate_assignment(assignment: Assignment, top: Path) -> str:
@@ -127,23 +112,20 @@ def _override(settings: CheckstyleSettings, own: StyleSettings, folder: str) -> 
     """Apply the keys of `assignment.yml`, whose paths are relative to `folder`."""
     runs = list(settings.runs)
     if own.tests is not UNSET:
-        runs = [_skip_tests(run) for run in runs]
+        runs = [
+            attrs.evolve(run, folders=tuple(each for each in run.folders if each != TEST)) for run in runs
+        ]
         if own.tests:  # one run is enough to check them
             runs[0] = attrs.evolve(runs[0], folders=(*runs[0].folders, TEST))
-    search_path = settings.search_path
-    if own.config or own.suppressions:
-        search_path = (folder, *search_path)
     return attrs.evolve(
         settings,
         version=own.version or settings.version,
         runs=tuple(_override_run(run, own, folder) for run in runs if run.folders),
-        search_path=search_path,
+        search_path=(folder, *settings.search_path)
+        if own.config or own.suppressions
+        else settings.search_path,
         error="" if own.config else settings.error,
     )
-
-
-def _skip_tests(run: CheckstyleRun) -> CheckstyleRun:
-    return attrs.evolve(run, folders=tuple(folder for folder in run.folders if folder != TEST))
 
 
 def _override_run(run: CheckstyleRun, own: StyleSettings, folder: str) -> CheckstyleRun:
@@ -169,20 +151,26 @@ def _create_style(
     java: JavaSettings,
     warnings: list[Notice],
 ) -> Style:
-    has_points = bool(assignment.settings.style_settings.points)
+    own = assignment.settings.style_settings
+    has_points = bool(own.points)
     differences = list(dict.fromkeys(_check_modules(modules)))
     jars, replacement = _find_jars(modules, runtimes, has_points=has_points)
     # Nobody has asked for the default version.
-    if replacement and (
-        assignment.settings.style_settings.version or modules[0].settings.version != LATEST_DEFAULT
-    ):
+    if replacement and (own.version or modules[0].settings.version != LATEST_DEFAULT):
         differences.append(replacement)
     for cause in differences:
         answers = (confirm(cause.partition(", so ")[0], "Grade style in this way"), Answer("Correct that"))
         warnings.append(Doubt(cause, answers) if has_points else cause)
     top = modules[0].top
     prefix = _as_folder(_locate_assignment(assignment, top))
-    roots_by_module = {name: _find_roots(assignment, name, prefix) for name in _list_modules(assignment)}
+    roots_by_module = {
+        name: (
+            prefix
+            + _find_root(assignment, name, "src/main/java/", [Role.STUDENT, Role.UNDECIDED, Role.FALLBACK]),
+            prefix + _find_root(assignment, name, "src/test/java/", [Role.TEST]),
+        )
+        for name in _list_modules(assignment)
+    }
     reader = ConfigurationReader(top, jars.read)
     runs = _read_runs(reader, modules, roots_by_module)
     if has_points:
@@ -191,7 +179,7 @@ def _create_style(
         version=jars.version,
         jars=jars.jars,
         runs=tuple(runs),
-        roots={name: (roots.main, roots.tests) for name, roots in roots_by_module.items()},
+        roots=roots_by_module,
         descriptors=_read_descriptors(assignment, prefix),
         limits=_choose_limits(runtimes),
         java=plan_java(jars.release, runtimes, default=java.version or None).version,
@@ -224,23 +212,15 @@ def _find_jars(
     modules: Sequence[_Module], runtimes: Runtimes, *, has_points: bool
 ) -> tuple[CheckstyleJars, str]:
     """Return the first module's version of Checkstyle with the extensions of all modules, and a warning."""
-    extensions: list[Dependency] = []
-    for module in modules:
-        extensions += module.settings.extensions
-    distinct_extensions = tuple(dict.fromkeys(extensions))
-    newest_jdk = max((_parse_release(runtime.version) for runtime in runtimes.runtimes), default=_ANY_JDK)
+    extensions = tuple(dict.fromkeys(each for module in modules for each in module.settings.extensions))
+    newest_jdk = max((feature_release(runtime.version) for runtime in runtimes.runtimes), default=_ANY_JDK)
     # Without points, a machine that is offline should not wait for Maven in each run.
     now = None if has_points else time.time()  # noqa: TID251 - compared with the time of a file
-    jars, warning = find_checkstyle(modules[0].settings.version, distinct_extensions, newest_jdk, now)
+    jars, warning = find_checkstyle(modules[0].settings.version, extensions, newest_jdk, now)
     for name, content in jars.jars.items():
         if len(content) > runtimes.request.request_bytes:
             raise ConfigError(f"{name} is larger than the gateway accepts: raise its `gateway.request_bytes`")
     return jars, warning
-
-
-def _parse_release(version: str) -> int:
-    numbers = parse_version(version)
-    return numbers[0] if numbers else 0
 
 
 def _read_runs(
@@ -268,38 +248,24 @@ def _read_descriptors(assignment: Assignment, prefix: str) -> dict[str, bytes]:
 
 def _choose_limits(runtimes: Runtimes) -> dict[str, float]:
     highest = runtimes.limits_max or runtimes.limits
-    limits: dict[str, float] = {}
-    for name, wanted in _LIMITS.items():
-        if wanted > getattr(runtimes.limits, name):
-            limits[name] = min(wanted, getattr(highest, name))
-    return limits
+    raised = (name for name, wanted in _LIMITS.items() if wanted > getattr(runtimes.limits, name))
+    return {name: min(_LIMITS[name], getattr(highest, name)) for name in raised}
 
 
 def _as_folder(path: str) -> str:
     return "" if path == "." else f"{path}/"
 
 
-def _find_roots(assignment: Assignment, module: str, prefix: str) -> _Roots:
-    main = _find_root(assignment, module, "src/main/java/", [Role.STUDENT, Role.UNDECIDED, Role.FALLBACK])
-    tests = _find_root(assignment, module, "src/test/java/", [Role.TEST])
-    return _Roots(prefix + main, prefix + tests)
-
-
 def _find_root(assignment: Assignment, module: str, maven_root: str, roles: Sequence[Role]) -> str:
     """Return the layout's usual folder for sources of these roles, unless all of them are elsewhere."""
     usual = module + maven_root if assignment.layout in {MAVEN, GRADLE} else module
-    actual = []
-    for source in assignment.select(*roles):
-        if source.module == module and source.path.endswith(source.name):
-            actual.append(source.path.removesuffix(source.name))
-    if not actual or usual in actual:
-        return usual
-    return actual[0]
+    own = (source for source in assignment.select(*roles) if source.module == module)
+    actual = [source.path.removesuffix(source.name) for source in own if source.path.endswith(source.name)]
+    return usual if not actual or usual in actual else actual[0]
 
 
 def _locate_folder(folder: str, roots: _Roots, settings: CheckstyleSettings) -> str:
-    folder = folder.replace(MAIN, f"{ROOT}/{roots.main}")
-    folder = folder.replace(TEST, f"{ROOT}/{roots.tests}")
+    folder = folder.replace(MAIN, f"{ROOT}/{roots[0]}").replace(TEST, f"{ROOT}/{roots[1]}")
     return _as_folder(normalize_location(folder, settings.search_path[0]))
 
 
@@ -309,29 +275,21 @@ def _check_runs(
     """Doubt settings with which violations cost nothing."""
     for run in runs:
         severity = severities[run.config]
-        free_severities = SEVERITIES[: SEVERITIES.index(run.severity)]
-        if severity in free_severities:
+        if severity in SEVERITIES[: SEVERITIES.index(run.severity)]:
             answers = (
                 Answer("They cost points", {"style": {"severity": severity}}),
                 confirm(f"{severity} in {run.config} is free", "They are only listed"),
             )
             cause = f"the checks of {run.config} have the severity `{severity}`, which costs no points"
             yield Doubt(cause, answers)
-    for roots in roots_by_module.values():
-        if not any(_checks_part_of(run, roots.main) for run in runs):
-            cause = f"the build does not run Checkstyle on {roots.main}"
+    for root, _tests in roots_by_module.values():
+        if not any(root.startswith(each) or each.startswith(root) for run in runs for each in run.folders):
+            cause = f"the build does not run Checkstyle on {root}"
             answers = (confirm(cause, "Its style is free"), Answer("Add it to the plugin's sources"))
             yield Doubt(f"{cause}, so its style costs no points", answers)
 
 
-def _checks_part_of(run: StyleRun, root: str) -> bool:
-    return any(root.startswith(folder) or folder.startswith(root) for folder in run.folders)
-
-
 def _has_starter(assignment: Assignment) -> bool:
     """Whether the solution differs from the assignment's sources, which are then starter code."""
-    if not assignment.solution:
-        return False
-    starter = {source.text for source in assignment.sources}
-    solution = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
-    return not starter.issuperset(solution.sources.values())
+    solution = read_project(assignment.solution, assignment)
+    return not assignment.source_texts.issuperset(solution.sources.values())

@@ -61,19 +61,16 @@ Guess = Callable[[Policy], Iterable[Rounds[Any]]]
 
 def survey_class(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
     """Return what the students' sources show about the assignment's classes."""
-    return survey_submissions(assignment, _read_sources(assignment, submissions))
-
-
-def _read_sources(assignment: Assignment, submissions: Sequence[Submission]) -> Iterator[Mapping[str, str]]:
     words = find_test_words(assignment)
     modules = dict.fromkeys(assignment.modules, ())
-    for submission in submissions:
-        if submission.is_reference:
-            continue
+
+    def read(submission: Submission) -> Mapping[str, str]:
         with suppress(JobError):  # reported when the submission is graded
-            contents = contents_of(submission.files, words, modules=modules)
-            if contents.sources:
-                yield contents.sources
+            return contents_of(submission.files, words, modules=modules).sources
+        return {}
+
+    students = (each for each in submissions if not each.is_reference)
+    return survey_submissions(assignment, filter(None, map(read, students)))
 
 
 class Verifier:
@@ -125,16 +122,11 @@ class Verifier:
 
     @property
     def _reference_results(self) -> list[ProgramOutcome]:
-        for name in (_SOLUTION, _STARTER, _EMPTY):
-            if name in self._programs:
-                return self._results[name]
-        return []
+        return next((self._results[name] for name in self._programs), [])  # the reference is the first
 
     @property
     def _solution_sources(self) -> Collection[str]:
-        if _SOLUTION not in self._programs:
-            return ()
-        return self._programs[_SOLUTION].sources.values()
+        return self._programs[_SOLUTION].sources.values() if _SOLUTION in self._programs else ()
 
     def _choose_programs(self) -> dict[str, Contents]:
         """Return the reference, and an empty submission if a test may pass without one."""
@@ -175,8 +167,8 @@ class Verifier:
         self._results = yield from self._run(policy, self._programs, self._guess(policy, guess))
         if not assignment.tests:
             return policy
-        policy = narrow_policy(policy, assignment, _get_unit_result(self._reference_results))
         reference = _get_unit_result(self._reference_results)
+        policy = narrow_policy(policy, assignment, reference)
         learned = yield Work(lambda: trust_jars(policy, assignment, reference))
         while True:
             learned = extend_policy(learned, assignment, _get_unit_result(self._reference_results))
@@ -189,7 +181,8 @@ class Verifier:
                 search = find_writable(assignment, self._requests, policy, self._programs[_SOLUTION], result)
                 writable = yield from self._queue.run(require_runs(search, "the solution"))
                 learned = attrs.evolve(policy, writable=(*policy.writable, *writable))
-            if not _may_change_results(policy, learned):
+            # Of a policy, unprotected tests depend only on the namesakes.
+            if learned == policy or (not policy.is_protected and learned.namesakes == policy.namesakes):
                 return learned
             policy = learned
             self._results = yield from self._run(policy, self._programs)
@@ -203,7 +196,8 @@ class Verifier:
             return policy
         allowing = allow_apis(policy, (reason.api for reason in reasons))
         trial = _get_unit_result((yield from self._run(allowing, {name: self._programs[name]}))[name])
-        if trial.unit_tests and not list_blocking(trial, {}) and _has_same_verdicts(trial, result):
+        before, after = ([test.verdict for test in each.unit_tests] for each in (result, trial))
+        if after and after == before and not list_blocking(trial, {}):
             return policy
         cause = f"the {name} needs {summarize_reasons(reasons)}, with which a submission could read the tests"
         answers = (allow(reasons), Answer(f"let the {name} do without it"))
@@ -228,9 +222,7 @@ class Verifier:
             Answer("grade without protection, although results can then be forged", {"unprotected": True}),
             Answer("change the tests, so that they need neither their class files nor writable data"),
         )
-        cause = (
-            f"the solution passes {abbreviate([method for _class, method in gained])} only without protection"
-        )
+        cause = f"the solution passes {abbreviate([name for _class, name in gained])} only without protection"
         self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
         return unprotected
 
@@ -264,11 +256,8 @@ class Verifier:
 
     def _check_finished(self, name: str) -> None:
         """Stop if a program has no result, or drop it with a warning if grading can do without."""
-        results = self._results[name]
-        unfinished = [
-            each for each in results if each.is_lost or (each.verdict in INCONCLUSIVE and not each.runs)
-        ]
-        if not unfinished:
+        failed = (each for each in self._results[name] if each.verdict in INCONCLUSIVE)
+        if not (unfinished := [each for each in failed if each.is_lost or not each.runs]):
             return
         message = f"the {name} has no result: {unfinished[0].message}"
         if not self._is_optional(name):
@@ -311,7 +300,7 @@ class Verifier:
             *describe_steered_references(select_helpers(assignment), own),
             *doubt_unchecked_fields(policy.allowed, assignment.sources),
         )
-        return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
+        return rubric.with_warnings(*warnings)
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
         """Record in the rubric whether the unchanged starter code earns every point."""
@@ -346,17 +335,6 @@ def _run_program(requests: ModuleRequests, name: str, contents: Contents) -> Rou
 def _get_unit_result(results: Sequence[ProgramOutcome]) -> ProgramOutcome:
     """Return the result of a program's unit tests, whose job precedes those of input/output tests."""
     return results[0]
-
-
-def _has_same_verdicts(first: ProgramOutcome, second: ProgramOutcome) -> bool:
-    return [test.verdict for test in first.unit_tests] == [test.verdict for test in second.unit_tests]
-
-
-def _may_change_results(used: Policy, learned: Policy) -> bool:
-    """Whether the programs must run again. Of a policy, unprotected tests depend only on the namesakes."""
-    if used.is_protected:
-        return learned != used
-    return learned.namesakes != used.namesakes
 
 
 def describe_data_size(assignment: Assignment) -> list[str]:

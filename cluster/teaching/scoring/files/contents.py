@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import permutations
 from posixpath import basename, normpath, splitext
@@ -46,6 +46,7 @@ from cluster.teaching.scoring.files.trees import (
     strip_archive_ending,
     without_generated,
 )
+from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm_for_student, list_notes
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed, normalize_path
@@ -107,6 +108,11 @@ class _Source(NamedTuple):
     root: str
     is_starter: bool = False
 
+    @property
+    def path(self) -> str:
+        """The name that javac expects."""
+        return expected_path(self.declarations, self.file.name)
+
 
 def contents_of(
     tree: Tree,
@@ -158,22 +164,19 @@ def contents_of(
     return attrs.evolve(_assemble(everything, files, supplied or {}, notes), modules=parts)
 
 
-def read_test_folder(tree: Tree) -> Contents:
-    """Read the files in a submission's `src/test`, which `contents_of` leaves out.
+def read_project(tree: Tree, assignment: Assignment) -> Contents:
+    """Read a solution or a submission whose modules are those of an assignment."""
+    return contents_of(tree, modules=dict.fromkeys(assignment.modules, ()))
 
-    Raises:
-        Unreadable: they are too large.
-    """
+
+def read_test_folder(tree: Tree) -> Contents:
+    """Read the files in a submission's `src/test`, which `contents_of` leaves out. It raises as that does."""
     inside = [file for file in unpack(tree, []) if _TEST_FOLDER.search(file.name)]
     return contents_of([file.named(_TEST_FOLDER.sub("src/main/", file.name)) for file in inside])
 
 
 def read_test_copies(tree: Tree, name: str) -> list[str]:
-    """Return the texts of one source, such as `shop/CartTest.java`, in the `src/test` of all modules.
-
-    Raises:
-        Unreadable: they are too large.
-    """
+    """Return the texts of one source, such as `shop/CartTest.java`, in the `src/test` of all modules."""
     files = [file for file in unpack(tree, []) if file.name.endswith(f"/{name}")]
     return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)])
 
@@ -211,7 +214,7 @@ def _without_namesakes(sources: Iterable[_Source]) -> list[_Source]:
 
 def _list_places(source: _Source) -> set[str]:
     """Return the file name and the class names that no other source of a program may have."""
-    return {expected_path(source.declarations, source.file.name).casefold(), *source.declarations.names()}
+    return {source.path.casefold(), *source.declarations.names()}
 
 
 def _add_used(own: list[_Source], others: Iterable[_Source], tested: Collection[str]) -> list[_Source]:
@@ -229,7 +232,7 @@ def _assemble(
     left = TOTAL_MAX - sum(len(source.text) for source in sources)
     if left < 0:
         raise Unreadable(_TOO_LARGE)
-    texts = {expected_path(source.declarations, source.file.name): source.text for source in sources}
+    texts = {source.path: source.text for source in sources}
     roots = {root for source in sources for root in _roots(source.root)}
     quoted = set[str]().union(*map(find_literals, texts.values()))
     endings = sorted(text[::-1] for text in quoted)
@@ -250,7 +253,7 @@ def _assemble(
         tuple(list_notes(notes)),
         doubts=tuple(each for each in notes if isinstance(each, Doubt)),
         jars=jars,
-        originals={expected_path(source.declarations, source.file.name): source.file for source in sources},
+        originals={source.path: source.file for source in sources},
     )
 
 
@@ -296,7 +299,6 @@ def _report_unread(file: Entry, sources: Iterable[_Source]) -> Notice:
 
 
 def _explain_no_source(files: Tree, unread: Tree) -> str:
-    """Explain why there is nothing to compile."""
     names = [file.name for file in files]
     if unread:
         return f"{unread[0].name} can't be unpacked: replace it by a folder with its files"
@@ -330,7 +332,7 @@ def unpack(tree: Iterable[Entry], unread: list[Entry]) -> list[Entry]:
 
 def _open_archives(tree: Iterable[Entry], unread: list[Entry]) -> Iterator[Entry]:
     opened = size = count = 0
-    todo = list(reversed(tree if isinstance(tree, Sequence) else [*tree]))
+    todo = [*tree][::-1]
     while todo:
         file = todo.pop()
         if file.member.is_cut:  # what it is can't be told from its name
@@ -434,9 +436,7 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     """
     sources = _without_starter_copies(sources)
     parts = _find_partial_roots(sources) | _find_corrections(sources)
-    newest = {source.root: source.file.modified for source in sources}
-    for source in sources:
-        newest[source.root] = max(newest[source.root], source.file.modified)
+    newest = {each.root: each.file.modified for each in sorted(sources, key=lambda each: each.file.modified)}
     latest = max(newest.values())
     relevant = {(each.root, name) for each in sources for name in each.declarations.types if name in tested}
     relevance = Counter(root for root, _name in relevant)
@@ -457,7 +457,8 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
         is_untested = bool(relevance) and not relevance[other.root]
         if _is_later(other, kept):
             return is_untested and not relevance[kept.root]
-        return is_untested or _is_later(kept, other) or _is_discarded(other) > _is_discarded(kept)
+        is_discarded = bool(_DISCARDED.search(other.file.name)) and not _DISCARDED.search(kept.file.name)
+        return is_untested or _is_later(kept, other) or is_discarded
 
     order = sorted(
         sources,
@@ -468,7 +469,7 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
             _rank_numbers(source.root),
             -newest[source.root],
             source.root,
-            _is_copy_name(source),
+            source.path != source.file.name.removeprefix(source.root),  # as in `Bank (1).java`
             _rank_numbers(source.file.name),
             -source.file.modified,
             source.file.name,
@@ -485,20 +486,20 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
         if rival is None:
             taken |= dict.fromkeys(places, source)
             chosen.append(source)
-        elif rival.root == source.root:
-            notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
-        elif source.root in parts:
-            if _supersedes(source, rival):
-                chosen[chosen.index(rival)] = source
-                taken |= dict.fromkeys(places, source)
-                notes.append(f"{rival.file.name} was left out: {source.file.name} is newer")
-            else:
-                notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
-        else:
+        elif rival.root != source.root and source.root not in parts:
             older.add(source.root)
-            this = source.root or "the top folder"
-            other = rival.root or "the top folder"
+            this, other = (each.root or "the top folder" for each in (source, rival))
             notes.append(f"{this} was left out: {other} has the same classes")
+        elif (
+            rival.root != source.root
+            and source.file.modified > rival.file.modified + SIMULTANEOUS_S
+            and rival.declarations.names() <= source.declarations.names()
+        ):
+            chosen[chosen.index(rival)] = source
+            taken |= dict.fromkeys(places, source)
+            notes.append(f"{rival.file.name} was left out: {source.file.name} is newer")
+        else:
+            notes.append(f"{source.file.name} was left out: {rival.file.name} has the same class")
     chosen = [source for source in chosen if source.root not in older]
     taken = {place: source for source in chosen for place in _list_places(source)}
     last = max(chosen, key=lambda source: source.file.modified)
@@ -534,14 +535,6 @@ def _doubt_programs(sources: Sequence[_Source], named: set[str]) -> list[Doubt]:
     return []
 
 
-def _is_discarded(source: _Source) -> bool:
-    return bool(_DISCARDED.search(source.file.name))
-
-
-def _is_copy_name(source: _Source) -> bool:
-    return expected_path(source.declarations, source.file.name) != source.file.name.removeprefix(source.root)
-
-
 def _rank_numbers(name: str) -> list[float]:
     """Return a key by which `v10` precedes `v2`, that precedes `v`, and later dates precede earlier ones."""
     return [*(-int(each) for each in re.findall(r"\d{1,18}", _DAY_FIRST.sub("", name))), math.inf]
@@ -566,13 +559,11 @@ def _is_later(source: _Source, other: _Source) -> bool:
 
 def _find_partial_roots(sources: Iterable[_Source]) -> set[str]:
     """Return the folders with sources that need classes of other folders, such as one with a single copy."""
-    types: dict[str, set[str]] = {}
-    used: dict[str, set[str]] = {}
+    types: dict[str, set[str]] = defaultdict(set)
+    used: dict[str, set[str]] = defaultdict(set)
     for source in sources:
-        types.setdefault(source.root, set()).update(source.declarations.types)
-        used.setdefault(source.root, set()).update(
-            find_identifiers(source.text) if source.declarations.types else ()
-        )
+        types[source.root].update(source.declarations.types)
+        used[source.root].update(find_identifiers(source.text) if source.declarations.types else ())
     every = set().union(*types.values())
     return {root for root, own in types.items() if used[root] & (every - own)}
 
@@ -584,12 +575,6 @@ def _find_corrections(sources: Sequence[_Source]) -> set[str]:
     own, every = ({name for each in found for name in each.declarations.types} for found in (loose, packed))
     is_changed = not {each.text for each in loose} <= {each.text for each in packed}
     return {""} if is_changed and own < every else set()
-
-
-def _supersedes(source: _Source, other: _Source) -> bool:
-    """Whether a source is a later replacement of another."""
-    newer = source.file.modified > other.file.modified + SIMULTANEOUS_S
-    return newer and other.declarations.names() <= source.declarations.names()
 
 
 def _roots(source_root: str) -> list[str]:

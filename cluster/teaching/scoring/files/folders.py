@@ -21,11 +21,7 @@ class FolderTooLarge(ConfigError):
 
 
 def check_folder(folder: Folder) -> None:
-    """Refuse a folder that can't be written below a directory as it is.
-
-    Raises:
-        FolderTooLarge, ConfigError: it exceeds a limit, or has an invalid path.
-    """
+    """Raise `ConfigError` for a folder that is too large, or can't be written below a directory as it is."""
     paths = [*folder.files, *folder.files_base64]
     check_size(len(paths), 0)
     contents = folder.encode_files()

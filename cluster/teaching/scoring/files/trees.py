@@ -65,12 +65,8 @@ def whole_tree_of(path: Path, apart: Collection[Path] = (), *, links: bool = Fal
     excluded = {each.resolve() for each in apart}
 
     def locate(found: Path) -> Path | None:
-        is_excluded = found in excluded or not _is_visible(found.name)
-        return (
-            None
-            if is_excluded or (os.path.islink(found) and not (links and os.path.isfile(found)))
-            else found
-        )
+        is_refused_link = os.path.islink(found) and not (links and os.path.isfile(found))
+        return None if found in excluded or not _is_visible(found.name) or is_refused_link else found
 
     try:
         return [Entry(composed(member.name), member) for member in list_folder(path, locate)]
@@ -113,8 +109,8 @@ def list_folder(top: Path, locate: Callable[[Path], Path | Member | None]) -> It
                 inner.append((f"{name}/", target, followed if target == path else followed | {path}))
             elif os.path.isfile(target):
                 members.append(_describe_file(target, name))
-        files = files + len(members)
-        folders = folders + len(inner)
+        files += len(members)
+        folders += len(inner)
         if max(files, folders) > ENTRIES_MAX:
             raise ArchiveError(f"it has more than {ENTRIES_MAX} files or folders")
         yield from members if members or inner or not prefix else [Member(prefix)]
@@ -127,11 +123,7 @@ def _describe_file(path: Path, name: str) -> Member:
 
 
 def entry_of(path: Path, name: str = "") -> Entry:
-    """Return a single file.
-
-    Raises:
-        Unreadable: there is none.
-    """
+    """Return a single file, or raise `Unreadable`."""
     try:
         return Entry(composed(name or path.name), _describe_file(path, path.name))
     except OSError as error:
@@ -168,11 +160,7 @@ def is_own_jar(file: Entry) -> bool:
 
 
 def list_jar_sources(file: Entry) -> set[str]:
-    """Return the file names of the sources in a jar; none if it is no jar, a library or a build's output.
-
-    Raises:
-        Unreadable: it is too large, or it can't be read.
-    """
+    """Return the file names of the sources in a file that `is_own_jar`. It raises as `inside` does."""
     return list_source_names(inside(file)) if is_own_jar(file) else set()
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from enum import StrEnum
 
 import attrs
+import msgspec
 
 from cluster.teaching.scoring.model.doubts import Notice
 from cluster.teaching.scoring.model.files import Entry
@@ -309,10 +310,19 @@ class Assignment:
         """Return the assignment with further warnings. Empty ones are skipped."""
         return attrs.evolve(self, warnings=(*self.warnings, *(each for each in warnings if each)))
 
+    def with_settings(self, **changes: object) -> Assignment:
+        """Return the assignment with other values for some keys of its settings."""
+        return attrs.evolve(self, settings=msgspec.structs.replace(self.settings, **changes))
+
     def with_cases(self, changed: Iterable[Case]) -> Assignment:
         """Return the assignment with these tests in place of those of the same names."""
         by_name = {case.name: case for case in changed}
         return attrs.evolve(self, cases=tuple(by_name.get(case.name, case) for case in self.cases))
+
+    def get_main_class(self, case: Case) -> str:
+        """Return the class that a test starts; empty if each program's own entry point starts."""
+        own = case.launch.main_class if case.launch else case.main_class
+        return own or self.settings.common_main_class
 
     def list_unnamed(self) -> list[str]:
         """Return the paths of the files that are left out, although no solution shows them to be unneeded."""
@@ -320,7 +330,6 @@ class Assignment:
         return [file.path for file in self.other_files if file.reason in reasons]
 
     def without_data(self, removed: DataFile) -> Assignment:
-        """Return the assignment without one of its data files."""
         return attrs.evolve(self, data=tuple(file for file in self.data if file is not removed))
 
     @property

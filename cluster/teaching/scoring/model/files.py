@@ -11,7 +11,7 @@ import attrs
 from cluster.archives.member import ArchiveError, Member
 from cluster.errors import ConfigError, JobError
 from cluster.limits import MIB
-from cluster.text_files import NotText, text_of
+from cluster.text_files import NotText, decode_source, text_of
 
 FILE_MAX = 24 * MIB
 """Bytes of one file that are read: no gateway takes larger requests."""
@@ -42,7 +42,6 @@ class Entry:
 
     @property
     def size(self) -> int:
-        """Its bytes."""
         return self.member.size
 
     @property
@@ -69,6 +68,10 @@ class Entry:
         except ArchiveError as error:
             raise Unreadable(f"{name}: can't be read: {error}") from error
 
+    def read_source(self) -> str:
+        """Return the text, in whichever encoding it was saved."""
+        return decode_source(self.read()).text
+
     def peek(self, count: int) -> bytes:
         """Return the first bytes; none if the file can't be read."""
         try:
@@ -77,7 +80,6 @@ class Entry:
             return b""
 
     def named(self, name: str) -> Entry:
-        """Return the same file with another name."""
         return attrs.evolve(self, name=name)
 
 
@@ -102,7 +104,6 @@ class File:
 
     @property
     def size(self) -> int:
-        """Its bytes."""
         return self.member.size
 
     def stream(self, chunk_bytes: int = MIB, offset: int = 0) -> Iterator[bytes]:

@@ -26,11 +26,9 @@ class Finding:
 
     @property
     def location(self) -> str:
-        """The file and the line."""
         return f"{self.file}:{self.line}" if self.line else self.file
 
     def describe(self) -> str:
-        """Return location and message."""
         return f"{self.location}: {self.message}"
 
 
@@ -77,5 +75,4 @@ class Part:
         return f"{self.name}: {', '.join(filter(None, (score, self.summary)))}"
 
     def list_lines(self) -> list[str]:
-        """Return its details and findings."""
         return [*self.details, *(finding.describe() for finding in self.findings)]

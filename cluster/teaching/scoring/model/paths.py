@@ -29,9 +29,10 @@ def matches_pattern(path: str, patterns: Iterable[str]) -> bool:
 def find_clashing(own: Collection[str], supplied: Iterable[str]) -> set[str]:
     """Return the paths of `own` that are the folder of another file, or lie below a supplied file."""
     taken = set(supplied)
-    folders = {folder for path in (*own, *taken) for folder in _list_folders(path)}
-    return {path for path in own if path in folders or not taken.isdisjoint(_list_folders(path))}
+    folders = list_folders([*own, *taken])
+    return {path for path in own if path in folders or not taken.isdisjoint(list_folders([path]))}
 
 
-def _list_folders(path: str) -> list[str]:
-    return [path[:at] for at, character in enumerate(path) if character == "/"]
+def list_folders(paths: Iterable[str]) -> set[str]:
+    """Return all folders above some files."""
+    return {path[:at] for path in paths for at, character in enumerate(path) if character == "/"}

@@ -26,6 +26,10 @@ class Code(StrEnum):
     AC = "AC"
 
 
+AC, WA, TLE, RTE = (frozenset({code}) for code in (Code.AC, Code.WA, Code.TLE, Code.RTE))
+"""Sets of one verdict each, of which a `Requirement` has unions."""
+
+
 @attrs.frozen
 class ProblemTest:
     """A test case.

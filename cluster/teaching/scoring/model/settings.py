@@ -142,6 +142,10 @@ class GroupSettings(Section, frozen=True):
     tests: str | Names
     points: Points
 
+    @property
+    def patterns(self) -> tuple[str, ...]:
+        return _as_tuple(self.tests)
+
 
 class RuleSettings(Section, frozen=True):
     """APIs that submissions must not use.
@@ -175,9 +179,12 @@ def overrides_scoring(settings: Settings) -> bool:
     return bool(settings.groups) or settings.points is not UNSET
 
 
+def _as_tuple(names: str | tuple[str, ...]) -> tuple[str, ...]:
+    return (names,) if isinstance(names, str) else names
+
+
 def _list_apis(names: str | tuple[str, ...]) -> tuple[str, ...]:
-    listed = (names,) if isinstance(names, str) else names
-    return tuple(re.sub("[#$]", ".", name.removesuffix(".*").removesuffix("()")) for name in listed)
+    return tuple(re.sub("[#$]", ".", name.removesuffix(".*").removesuffix("()")) for name in _as_tuple(names))
 
 
 class FaultySettings(Section, frozen=True):
@@ -393,9 +400,7 @@ class Settings(Section, frozen=True):
     @property
     def outputs(self) -> tuple[str, ...]:
         """The entries of `output_file`."""
-        return (
-            tuple(filter(None, [self.output_file])) if isinstance(self.output_file, str) else self.output_file
-        )
+        return _as_tuple(self.output_file or ())
 
     @property
     def output_arguments(self) -> tuple[str, ...]:
@@ -409,11 +414,6 @@ class Settings(Section, frozen=True):
         arguments = iter(self.output_arguments)
         files = [entry for entry in self.outputs if entry != STDOUT]
         return tuple(next(arguments) if entry == ARGUMENT else entry.removeprefix("./") for entry in files)
-
-    @property
-    def named_output_paths(self) -> frozenset[str]:
-        """The `output_paths` whose names the teacher has chosen, unlike those for `argument`."""
-        return frozenset(self.output_paths).difference(self.output_arguments)
 
     @property
     def java_settings(self) -> JavaSettings:
@@ -437,32 +437,30 @@ class Settings(Section, frozen=True):
 
     def problems(self) -> list[str]:
         """Return the problems that the schema does not find, such as contradictions."""
-        found = []
+        return [*self._check_general(), *self._check_cases(), *self._check_outputs(), *self._check_manual()]
+
+    def _check_general(self) -> Iterator[str]:
         if self.language and not re.fullmatch(LANGUAGE_TAG, self.language):
-            found.append("$.language: expected the code of the statement's language, such as `de` or `pt-BR`")
+            yield "$.language: expected the code of the statement's language, such as `de` or `pt-BR`"
         if self.java_settings.locale and not _LOCALE.fullmatch(self.java_settings.locale):
-            found.append("$.java.locale: expected the codes of a language and a country, such as `de_DE`")
+            yield "$.java.locale: expected the codes of a language and a country, such as `de_DE`"
         if self.unprotected and (self.protected is not False or self.strict):
-            found.append("$.unprotected: it contradicts `protected` and `strict`: leave out one of them")
+            yield "$.unprotected: it contradicts `protected` and `strict`: leave out one of them"
         if self.checker and self.interactor:
-            found.append("$.checker: an interactor judges by itself: leave out one of them")
+            yield "$.checker: an interactor judges by itself: leave out one of them"
         if (self.checker or self.interactor) and self.compare != CompareSettings():
-            found.append("$.compare: a checker or an interactor judges by itself: leave out `compare`")
+            yield "$.compare: a checker or an interactor judges by itself: leave out `compare`"
         compare = self.comparison
         if compare.mode in {"lines", "exact", "contains"} and (compare.relative or compare.absolute):
-            found.append("$.compare.mode: tolerances need `mode: tokens`")
+            yield "$.compare.mode: tolerances need `mode: tokens`"
         if self.style_settings.penalty != StyleSettings().penalty and not self.style_settings.points:
-            found.append("$.style.penalty: it is taken from the points for style: set `points` too")
-        for number, rule in enumerate(self.rules):
-            found += (
-                f"$.rules[{number}].{key}: write a single name without spaces, or a list as in `[a, b]`"
-                for key, names in (("forbid", rule.forbid), ("allow", rule.allow))
-                if isinstance(names, str) and not re.fullmatch(r"\S+", names)
-            )
-        return [*found, *self._check_cases(), *self._check_outputs(), *self._check_manual()]
+            yield "$.style.penalty: it is taken from the points for style: set `points` too"
+        for at, rule in enumerate(self.rules):
+            for key, names in (("forbid", rule.forbid), ("allow", rule.allow)):
+                if isinstance(names, str) and not re.fullmatch(r"\S+", names):
+                    yield f"$.rules[{at}].{key}: write a single name without spaces, or a list as in `[a, b]`"
 
     def _check_manual(self) -> Iterator[str]:
-        """Yield the problems of the parts that a person marks."""
         if len(self.manual) > MANUAL_PARTS_MAX or not all(map(_PART_NAME.fullmatch, self.manual)):
             yield f"$.manual: name at most {MANUAL_PARTS_MAX} parts, each with 1 to 60 characters"
         if not all(self.manual.values()):
@@ -489,7 +487,6 @@ class Settings(Section, frozen=True):
                 yield f"$.tests[{number}].call: leave out `args`, `expected` and `main_class`"
 
     def _check_outputs(self) -> Iterator[str]:
-        """Yield the problems of `output_file`."""
         paths = self.output_paths
         if paths and (self.checker or self.interactor):
             yield "$.output_file: a checker or an interactor gets only standard output: leave out one of them"
@@ -545,8 +542,7 @@ def read_settings(data: bytes, name: str = FILE, warnings: list[str] | None = No
         doubts: list[str] = []
         settings, problems = _convert(convert_scalars(raw, Settings, doubts))
         if not problems:
-            doubts += _check_output_names(settings)
-            doubts += _check_locale(settings.java_settings)
+            doubts += _check_unusual_values(settings)
             if warnings is not None:
                 warnings += (f"{name}: {doubt.removeprefix('$.')}" for doubt in with_lines(doubts, text))
             return msgspec.structs.replace(settings, title=_join_lines(settings.title))
@@ -565,32 +561,21 @@ def _convert(document: dict[str, Any]) -> tuple[Settings, list[str]]:
         settings = msgspec.convert(document, Settings)
     except msgspec.ValidationError as error:
         problems = [describe_fault(fault) for fault in faults(document, Settings)]
-        return Settings(), problems or [_with_path_first(str(error))]
+        message, _at, place = str(error).partition(" - at `")
+        return Settings(), problems or [f"{place.rstrip('`') or '$'}: {message}"]
     if document.get("protected") is False:
         settings = msgspec.structs.replace(settings, unprotected=True)
     return settings, settings.problems()
 
 
-def _check_output_names(settings: Settings) -> Iterator[str]:
-    """Yield a warning for each file name that was probably meant as no file."""
+def _check_unusual_values(settings: Settings) -> Iterator[str]:
     for entry in settings.outputs:
         if entry.lower() in {"none", "null", "~"}:
             yield (
                 f"$.output_file: programs must write a file called `{entry}`: to compare only standard "
                 f"output, remove the key. If that is the file's name, write `./{entry}`"
             )
-
-
-def _check_locale(java: JavaSettings) -> Iterator[str]:
-    """Yield a warning for a code such as `dk`, which is a country's. Java accepts any code."""
-    if not java.locale:
-        return
-    language = java.locale_properties["user.language"]
-    if not any(name.startswith(f"{language}_") for name in locale_alias.values()):
+    # Java accepts any code, such as `dk`, which is a country's.
+    language = settings.java_settings.locale_properties.get("user.language")
+    if language and not any(name.startswith(f"{language}_") for name in locale_alias.values()):
         yield f"$.java.locale: `{language}` is no known language, so programs may use English formats"
-
-
-def _with_path_first(error: str) -> str:
-    """Put the place of a decoder's error first."""
-    message, _at, place = error.partition(" - at `")
-    return f"{place.rstrip('`') or '$'}: {message}"

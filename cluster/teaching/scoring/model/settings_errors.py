@@ -44,8 +44,7 @@ def describe_fault(fault: Fault) -> str:
 
 def _describe_mismatch(mismatch: Mismatch) -> str:
     value = mismatch.value
-    kind = inspect.type_info(mismatch.kind)
-    kinds = _list_members(kind)
+    kinds = _list_members(inspect.type_info(mismatch.kind))
     expected = ", or ".join(map(_describe_type, kinds))
 
     def accepts(*wanted: type) -> bool:

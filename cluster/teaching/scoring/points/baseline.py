@@ -15,11 +15,11 @@ from cluster.source.java_text import find_imports, find_main_classes, find_words
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm, list_doubts
-from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade, split_errors
-from cluster.teaching.scoring.points.java_names import collect_words, get_top_level_name
+from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, get_top_level_name
 from cluster.teaching.scoring.points.missing_packages import LOMBOK, doubt_missing_packages
 from cluster.teaching.scoring.points.overloads import check_overloads
 from cluster.teaching.scoring.points.protection import Policy, sort_reasons
@@ -30,7 +30,7 @@ from cluster.teaching.scoring.points.rubric import (
     check_patterns,
     collect_members,
 )
-from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.points.scorer import score_results
 from cluster.teaching.scoring.points.source_roles import (
     INTERFACE,
     Survey,
@@ -87,14 +87,9 @@ class Baseline:
 def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[str, set[str]]:
     """Return the packages that the compiler missed, with the classes that the tests import from them."""
     imports = _collect_imports(assignment)
-    messages = []
-    reached: set[str] = set()
-    for result in baseline.reference:
-        messages.append(result.message)
-        if result.compilation:
-            messages.append(result.compilation.text)
-        for test in result.unit_tests:
-            reached.update(MISSING_PACKAGE.findall(test.message))
+    messages = (f"{result.message}\n{result.compiler_text}" for result in baseline.reference)
+    tests = (test for result in baseline.reference for test in result.unit_tests)
+    reached = {package for test in tests for package in MISSING_PACKAGE.findall(test.message)}
     missing = {}
     for package in list_missing_packages("\n".join(messages)):
         classes = _select_imported_classes(package, imports)
@@ -125,11 +120,7 @@ def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
 
 
 def check_environment(assignment: Assignment, environment: Environment, baseline: Baseline) -> None:
-    """Verify that the teacher's code needs no Lombok, no other JUnit and no missing preview features.
-
-    Raises:
-        ConfigError: it does.
-    """
+    """Raise `ConfigError` if the teacher's code needs Lombok, another JUnit or missing preview features."""
     own = tuple(f"{read_declarations(source.text).package}." for source in assignment.sources)
     imports = _collect_imports(assignment, ignored="")
     if any(name.startswith(f"{LOMBOK}.") and not name.startswith(own) for name in imports):
@@ -194,7 +185,11 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
     units = baseline.reference[0] if assignment.tests else None
     has_solution = bool(assignment.solution)
     if has_solution:
-        _check_solution_runs(assignment, baseline, policy, units)
+        if units and policy.is_protected:
+            _check_reasons(units)  # first, because the compiler only says that it cannot find a test class
+        _check_solution_compiles(assignment, baseline.reference)
+        if units and (limit := find_mock_limit(assignment, units)):
+            raise ConfigError(limit)
 
     items = build_items(assignment, units, is_solution=has_solution)
     if not items and (assignment.tests or not assignment.faulty):
@@ -213,19 +208,8 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
     if units and units.compilation:
         warnings += _check_compilation(units.compilation, unused)
     if baseline.empty:
-        warnings += _check_empty(rubric, _score(rubric, baseline.empty))
+        warnings += _check_empty(rubric, score_results(rubric, baseline.empty))
     return attrs.evolve(rubric, warnings=tuple(warnings))
-
-
-def _check_solution_runs(
-    assignment: Assignment, baseline: Baseline, policy: Policy, units: ProgramOutcome | None
-) -> None:
-    """Refuse a solution with which the tests cannot run."""
-    if units and policy.is_protected:
-        _check_reasons(units)  # first, because the compiler only says that it cannot find a test class
-    _check_solution_compiles(assignment, baseline.reference)
-    if units and (limit := find_mock_limit(assignment, units)):
-        raise ConfigError(limit)
 
 
 def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
@@ -249,7 +233,7 @@ def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Ite
 def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
     """Add a doubt if the solution loses points. It is the last check, as another doubt may be the cause."""
     assignment = rubric.assignment
-    grade = _score(rubric, baseline.reference) if assignment.solution else None
+    grade = score_results(rubric, baseline.reference) if assignment.solution else None
     if grade is None or grade.points == grade.points_max:
         return rubric
     grade = locate_timeouts(grade, assignment, (file.name for file in assignment.solution))
@@ -274,12 +258,12 @@ def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
     if list_doubts(rubric.warnings, assignment.settings):
         answers.insert(0, Answer("Answer the other doubts first: one of them may be the cause"))
     answers.append(confirm(f"{SOLUTION_FAILS} {names}", "The solution is wrong, and the tests are right"))
-    return _add_warning(rubric, Doubt(cause, tuple(answers)))
+    return rubric.with_warnings(Doubt(cause, tuple(answers)))
 
 
 def suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Iterator[Answer]:
     """Name the supplied programs that the solution lacks, such as starter code with an earlier name."""
-    solved = {name for text in solution for name in find_main_classes(text)}
+    solved = set(collect_main_classes(solution))
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
     if paths := [source.path for source in supplied if set(find_main_classes(source.text)) - solved]:
         yield Answer(
@@ -293,20 +277,19 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
     assignment = rubric.assignment
     is_exercise = assignment.shown is not None
     sources = assignment.select(Role.STUDENT)
-    starter = _score(rubric, results)
+    starter = score_results(rubric, results)
     lacks_main = NO_ENTRY_POINT in starter.hint_codes  # students may add it
     if is_exercise and not assignment.solution and earns_nothing(starter) and not lacks_main:
         diagnosis = diagnose(starter, [source.text for source in sources])
         if diagnosis.is_fault:
             cause = f"no completion of the starter code could pass a test. {diagnosis.describe()}"
             answers = (*diagnosis.answers, Answer("Put your solution into the folder `solution`"))
-            return _add_warning(rubric, Doubt(cause, answers))
+            return rubric.with_warnings(Doubt(cause, answers))
     if not starter.points or starter.points != starter.points_max:
         return rubric
     others = " of your tests" if assignment.faulty else ", and tests that students write are not graded"
-    cause = (
-        f"unchanged starter code ({abbreviate([each.path for each in sources])}) earns every point{others}"
-    )
+    paths = abbreviate([each.path for each in sources])
+    cause = f"unchanged starter code ({paths}) earns every point{others}"
     remedy = "Delete from it what students write"
     if not assignment.solution:
         remedy = (
@@ -314,17 +297,9 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
             "starter code), and delete from the original what students write"
         )
     if not is_exercise:
-        return _add_warning(rubric, f"{cause}. {remedy}")
+        return rubric.with_warnings(f"{cause}. {remedy}")
     answers = (Answer(remedy), confirm("the starter code is complete", "Students are meant to get this code"))
-    return _add_warning(rubric, Doubt(f"students would get a solution: {cause}", answers))
-
-
-def _add_warning(rubric: Rubric, warning: Notice) -> Rubric:
-    return attrs.evolve(rubric, warnings=(*rubric.warnings, warning))
-
-
-def _score(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Grade:
-    return score(rubric, Submission(Student(""), ()), results, ())
+    return rubric.with_warnings(Doubt(f"students would get a solution: {cause}", answers))
 
 
 def _check_reasons(solution: ProgramOutcome) -> None:
@@ -340,9 +315,8 @@ def _check_reasons(solution: ProgramOutcome) -> None:
     if UnverifiedKind.TEST_CLASS in kinds:
         remedy = "move what the solution needs from a test class into a class without tests"
     lines = (reason.describe() for reason in sort_reasons(reasons)[:_COMPILER_LINES])
-    raise DetailedConfigError(
-        "the protected tests refuse the solution, so nothing is graded:", *lines, remedy
-    )
+    problem = "the protected tests refuse the solution, so nothing is graded:"
+    raise DetailedConfigError(problem, *lines, remedy)
 
 
 def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
@@ -354,9 +328,8 @@ def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
     if keys and len(keys) == len(rubric.items):
         yield Doubt(cause, (enable,))
     elif marks and 2 * len(keys) > len(rubric.items):
-        yield Doubt(
-            cause, (enable, confirm(f"{len(keys)} tests are disabled", "Grade without them", Omission))
-        )
+        omit = confirm(f"{len(keys)} tests are disabled", "Grade without them", Omission)
+        yield Doubt(cause, (enable, omit))
     elif keys:
         yield f"{cause}, and are worth no points"
 
@@ -379,13 +352,10 @@ def _check_solution_compiles(assignment: Assignment, results: Sequence[ProgramOu
         lacks_entry_point = any(hint.code in {NO_ENTRY_POINT, SEVERAL_MAINS} for hint in result.hints)
         if not failures and (result.verdict != Verdict.COMPILE_ERROR or lacks_entry_point):
             continue
-        if result.compilation and result.compilation.text:
-            lines = result.compilation.text.splitlines()[:_COMPILER_LINES]
-        elif failures:
-            lines = [failures[0].message]
-        else:
-            lines = [result.message]
-        lines += [hint for hint in (result.hint, result.library_hint) if hint]
+        lines = result.compiler_text.splitlines()[:_COMPILER_LINES] or [
+            failures[0].message if failures else result.message
+        ]
+        lines += filter(None, (result.hint, result.library_hint))
         problem = "the solution does not compile" + (" or link with the tests" if assignment.tests else "")
         raise DetailedConfigError(f"{problem}, so nothing is graded:", *lines)
 
@@ -398,10 +368,8 @@ def _fails_to_build(test: UnitResult) -> bool:
 def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
     """Warn of tests that need no submission. Doubt them if a solution may be among the supplied sources."""
     assignment = rubric.assignment
-    passed = [
-        item for item, test in zip(rubric.items, empty.tests, strict=True) if test.share and item.points
-    ]
-    if not passed:
+    pairs = zip(rubric.items, empty.tests, strict=True)
+    if not (passed := [item for item, test in pairs if test.share and item.points]):
         return
     names = abbreviate([item.key for item in passed])
     suspects = find_suspects(assignment)
@@ -411,11 +379,8 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
         suspects = find_reachable(suspects, collect_words(source.text for source in tests))
     cause = f"an empty submission passes {names}"
     is_complete = empty.points == empty.points_max
-    faulty = (
-        [Answer("If students write the tests, put the versions into the folder `faulty`")]
-        if is_complete
-        else []
-    )
+    move = Answer("If students write the tests, put the versions into the folder `faulty`")
+    faulty = [move] if is_complete else []
     if paths := [source.path for source in suspects]:
         # A source is supplied by inference because the solution or the submissions lack it.
         provided = Answer("It is your helper, and its tests count", {"provided_files": paths})

@@ -52,10 +52,9 @@ class Outcome:
 
     def find_opaque_class(self) -> str | None:
         """Return the class of an object in the value that cannot be compared."""
-        for token in _TOKEN.finditer(self.line):
-            if token["opaque"] is not None:
-                return token["opaque"]
-        return None
+        return next(
+            (each["opaque"] for each in _TOKEN.finditer(self.line) if each["opaque"] is not None), None
+        )
 
 
 def compare_endings(expected: Outcome, found: Outcome, compare: CompareSettings) -> str:

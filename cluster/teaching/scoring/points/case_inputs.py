@@ -1,11 +1,14 @@
-"""Describes what an input/output test gives to a program, for its title and the feedback on a failure."""
+"""Describes what an input/output test gives to a program, and for its teacher what it expects."""
 
 from __future__ import annotations
 
 import re
 import shlex
 
-from cluster.teaching.scoring.model.assignment import Case
+from cluster.teaching.scoring.model.assignment import Case, OutputFile
+from cluster.teaching.scoring.points.call_outcomes import Outcome
+from cluster.teaching.scoring.points.case_review import decode_output
+from cluster.teaching.scoring.points.outputs import shorten
 
 LINES_MAX = 20
 CHARACTERS_MAX = 1000
@@ -54,9 +57,30 @@ def label_text(label: str, content: bytes) -> list[str]:
     start = content[:_BYTES_MAX].decode(errors="replace")
     start = start.replace("\r\n", "\n").removesuffix("\n")
     lines = start[:CHARACTERS_MAX].split("\n")[:LINES_MAX]
-    is_shortened = "\n".join(lines) != start or len(content) > _BYTES_MAX
-    if is_shortened:
+    if "\n".join(lines) != start or len(content) > _BYTES_MAX:
         lines.append(f"... ({len(content)} bytes in all)")
     if len(lines) == 1:
         return [f"{label}: {lines[0] or '(an empty line)'}"]
     return [f"{label}:", *(f"  {line}".rstrip() for line in lines)]
+
+
+def describe_expected(case: Case) -> list[str]:
+    """Return lines with the start of the output, of a call's value, and of each file."""
+    lines = []
+    if case.call:
+        outcome = Outcome.read(decode_output(case.expected or b""))
+        lines += label_text("output", outcome.printed.encode()) if outcome.printed else []
+        lines += [shorten(outcome.line)] if outcome.line != "returns" else []
+    elif not case.ignores_stdout and case.expected is not None:
+        lines += label_text("output", case.expected) if case.expected else ["no output"]
+    for file in case.output_files:
+        lines += _describe_file(file)
+    return lines
+
+
+def _describe_file(file: OutputFile) -> list[str]:
+    if not file.expected:
+        return [f"no {file.path}" if file.may_be_missing else f"{file.path} is empty"]
+    if b"\0" in file.expected:
+        return [f"{file.path}: {len(file.expected)} bytes"]
+    return label_text(file.path, file.expected)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 
 from msgspec.structs import replace
 
@@ -59,21 +59,19 @@ class CaseReview:
         """Return the first difference from the expected output; empty if there is none."""
         expected = decode_output(case.expected or b"")
         if case.call is None:
-            return self._compare_text(case, expected, case.prompts, output)
+            return self._compare_text(case, expected, output)
         wanted = Outcome.read(expected)
         found = Outcome.read(output)
         if difference := compare_endings(wanted, found, self._compare):
             return difference
         if not wanted.printed.strip():  # so lines for debugging cost no points
             return ""
-        difference = self._compare_text(case, wanted.printed, case.prompts, found.printed)
+        difference = self._compare_text(case, wanted.printed, found.printed)
         return f"its output: {difference}" if difference else ""
 
-    def _compare_text(
-        self, case: Case, expected: str, prompts: Sequence[tuple[int, int]], output: str
-    ) -> str:
+    def _compare_text(self, case: Case, expected: str, output: str) -> str:
         if case.contains:
             return compare_contained(expected, output)
-        if prompts:
-            return self._prompts.compare(expected, prompts, output)
+        if case.prompts:
+            return self._prompts.compare(expected, case.prompts, output)
         return compare_content(expected.encode(), output.encode(errors="replace"), self._compare)

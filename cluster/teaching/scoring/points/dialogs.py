@@ -7,20 +7,11 @@ from collections.abc import Iterable
 from cluster.source.declarations import find_identifiers
 from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.settings import Settings
-from cluster.teaching.scoring.points.responses import ProgramOutcome
-
-_EXCEPTION = "HeadlessException"
 
 
 def lacks_screen(exception: str) -> bool:
     """Whether the first line of an exception is that of a dialog or a window in a headless JVM."""
-    class_name, _colon, _message = exception.partition(":")
-    return class_name.strip().removeprefix("java.awt.") == _EXCEPTION
-
-
-def has_missed_screen(result: ProgramOutcome) -> bool:
-    """Whether one of a job's input/output tests ended with such an exception."""
-    return any(lacks_screen(run.message) for run in result.runs)
+    return exception.partition(":")[0].strip().removeprefix("java.awt.") == "HeadlessException"
 
 
 def offer_dialogs(settings: Settings, sources: Iterable[str]) -> list[Answer]:

@@ -87,7 +87,6 @@ class Test:
 
     @property
     def passed(self) -> bool:
-        """Whether it passed."""
         return self.verdict in PASSED
 
     @property
@@ -144,12 +143,10 @@ class Grade:
 
     @property
     def name(self) -> str:
-        """The student's name."""
         return self.submission.student.name
 
     @property
     def passed(self) -> int:
-        """The number of tests that passed."""
         return sum(test.passed for test in self.tests)
 
     @property
@@ -206,7 +203,9 @@ def add_parts(rubric: Rubric, grade: Grade, parts: Sequence[Part]) -> Grade:
     if rubric.items:
         tests = sum_tests(rubric, [test.share for test in grade.tests])
         parts = [Part(TESTS, tests.earned, tests.maximum), *parts]
-    parts = _apply_forfeits(parts)
+    # A part with the penalty `all` deducts all that the others earn.
+    deduction = min(0.0, -sum(part.points or 0.0 for part in parts if not part.forfeits))
+    parts = [attrs.evolve(part, points=deduction) if part.forfeits else part for part in parts]
     total = max(0.0, sum(part.points or 0.0 for part in parts))
     unknown = [part for part in parts if part.points is None]
     if total == 0 and not any(part.points_max for part in unknown):
@@ -216,13 +215,6 @@ def add_parts(rubric: Rubric, grade: Grade, parts: Sequence[Part]) -> Grade:
     return attrs.evolve(
         grade, points=points.earned, points_max=points.maximum, trouble=trouble, parts=tuple(parts)
     )
-
-
-def _apply_forfeits(parts: Sequence[Part]) -> list[Part]:
-    """Let each part with the penalty `all` deduct all that the others earn."""
-    earned = sum(part.points or 0.0 for part in parts if not part.forfeits)
-    deduction = min(0.0, -earned)
-    return [attrs.evolve(part, points=deduction) if part.forfeits else part for part in parts]
 
 
 def ungraded(rubric: Rubric, submission: Submission, trouble: str) -> Grade:
@@ -254,25 +246,19 @@ def sum_tests(rubric: Rubric, shares: Sequence[float | None]) -> Points:
 
     A group counts in place of its members. One unknown summand leaves the sum unknown.
     """
-    summands = [_weigh(_find_share(group, shares), group.points) for group in rubric.groups]
+    summands = [(_find_share(group, shares), group.points) for group in rubric.groups]
     grouped = collect_members(rubric.groups)
     for position, (item, share) in enumerate(zip(rubric.items, shares, strict=True)):
         if position not in grouped and not item.disabled:
-            summands.append(_weigh(share, item.points))
-    maximum = sum(summand.maximum for summand in summands)
-    known = [summand.earned for summand in summands if summand.earned is not None]
-    if len(known) < len(summands):
-        return Points(None, maximum)
-    return Points(sum(known), maximum)
-
-
-def _weigh(share: float | None, maximum: float) -> Points:
-    return Points(None if share is None else share * maximum, maximum)
+            summands.append((share, item.points))
+    known = [share * points for share, points in summands if share is not None]
+    return Points(
+        sum(known) if len(known) == len(summands) else None, sum(points for _share, points in summands)
+    )
 
 
 def _find_maximum(rubric: Rubric) -> float:
-    tests = sum_tests(rubric, shares=[None] * len(rubric.items))
-    return tests.maximum + sum(rubric.parts.values())
+    return sum_tests(rubric, shares=[None] * len(rubric.items)).maximum + sum(rubric.parts.values())
 
 
 def scale_points(rubric: Rubric, points: float | None, maximum: float) -> Points:

@@ -10,12 +10,12 @@ from collections.abc import Collection, Iterator, Mapping
 
 import attrs
 
-from cluster.source.java_text import find_main_classes
 from cluster.teaching.scoring.model.assignment import Assignment, Case
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.teaching.scoring.points.java_names import collect_main_classes, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
 from cluster.teaching.scoring.points.scanners import explain_scanner
@@ -58,20 +58,16 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
             continue
         case = None if test.group else cases.get(test.key)
         if test.is_locale_suspect and not assignment.settings.java_settings.locale and _has_comma(test, case):
-            yield Doubt(
-                "a test with decimal commas fails, because programs have an English locale",
-                (
-                    offer_locale(assignment.settings),
-                    Answer("Keep that locale", {"java": {"locale": "en_US"}}),
-                ),
-            )
+            cause = "a test with decimal commas fails, because programs have an English locale"
+            keep = Answer("Keep that locale", {"java": {"locale": "en_US"}})
+            yield Doubt(cause, (offer_locale(assignment.settings), keep))
         elif case and test.verdict in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
             yield from _doubt_case(assignment, case, test, sources)
 
 
 def _may_start_wrong_class(cases: Mapping[str, Case], grade: Grade, sources: Collection[str]) -> bool:
     """Whether one of several `main` methods was guessed, such as an IDE's `Main`, and has passed nothing."""
-    mains = [name.rpartition(".")[2] for text in sources for name in find_main_classes(text)]
+    mains = [strip_package(name) for name in collect_main_classes(sources)]
     guessed = [
         test
         for test in grade.tests
@@ -86,55 +82,38 @@ def _may_start_wrong_class(cases: Mapping[str, Case], grade: Grade, sources: Col
 
 def _doubt_main_class(sources: Collection[str], effect: str) -> Doubt:
     """`main_class` applies to all submissions, whose classes may have other names, so it is not the first."""
-    name = min((name for text in sources for name in find_main_classes(text)), default="Main")
-    return Doubt(
-        f"the submission has several classes with `main`, {effect}",
-        (
-            Answer("Remove the other `main` methods from the submission"),
-            Answer("Start this class in all submissions", {"main_class": name}),
-            confirm_for_student("several mains fail", "The submission fails"),
-        ),
-    )
+    name = min(collect_main_classes(sources), default="Main")
+    remove = Answer("Remove the other `main` methods from the submission")
+    start = Answer("Start this class in all submissions", {"main_class": name})
+    fail = confirm_for_student("several mains fail", "The submission fails")
+    return Doubt(f"the submission has several classes with `main`, {effect}", (remove, start, fail))
 
 
 def _has_comma(test: Test, case: Case | None) -> bool:
     """Whether the teacher's text has the commas. Otherwise the program has chosen a locale itself."""
-    texts = (
-        (case.stdin, *case.expected_outputs) if case else ((test.expected or "").encode(errors="replace"),)
-    )
+    texts = (case.stdin, *case.expected_outputs) if case else [(test.expected or "").encode(errors="replace")]
     return any(_DECIMAL_COMMA.search(text or b"") for text in texts)
 
 
 def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collection[str]) -> Iterator[Doubt]:
     has_waited = test.wall_s > _WALL_RATIO * test.cpu_s + _WALL_SPARE_S
     if has_waited and (driver := find_timed_driver(assignment, case)):
-        yield Doubt(
-            f"a test fails after its program had to wait, and the driver {driver} reads a clock",
-            (
-                Answer(
-                    "Run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
-                ),
-                confirm(f"{driver} measures no speed", "The driver's output does not depend on the time"),
-            ),
+        cause = f"a test fails after its program had to wait, and the driver {driver} reads a clock"
+        again = Answer(
+            "Run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
         )
+        keep = confirm(f"{driver} measures no speed", "The driver's output does not depend on the time")
+        yield Doubt(cause, (again, keep))
     if test.verdict != Verdict.WRONG_ANSWER:
         return
     if prompts := find_reworded_prompts(assignment, case, test.stdout, sources):
-        yield Doubt(
-            f"a right result fails after another prompt than `{prompts[0]}`",
-            (
-                offer_prompts(prompts),
-                confirm("prompts must match", "Prompts must have your wording"),
-            ),
-        )
+        cause = f"a right result fails after another prompt than `{prompts[0]}`"
+        keep = confirm("prompts must match", "Prompts must have your wording")
+        yield Doubt(cause, (offer_prompts(prompts), keep))
     if case.converts_output and _differs_beyond_ascii(decode_output(case.expected or b""), test.stdout):
-        yield Doubt(
-            "a test fails only in letters beyond ASCII, and its expected output is not UTF-8",
-            (
-                Answer("Save the tests' files as UTF-8"),
-                confirm("outputs are Windows-1252", "The expected outputs are in Windows-1252"),
-            ),
-        )
+        cause = "a test fails only in letters beyond ASCII, and its expected output is not UTF-8"
+        keep = confirm("outputs are Windows-1252", "The expected outputs are in Windows-1252")
+        yield Doubt(cause, (Answer("Save the tests' files as UTF-8"), keep))
 
 
 def _differs_beyond_ascii(expected: str, found: str) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_literals, find_words
+from cluster.source.java_text import find_literals, find_main_classes, find_words
 
 
 def strip_package(name: str) -> str:
@@ -41,6 +41,11 @@ def collect_words(texts: Iterable[str]) -> set[str]:
 def collect_literals(texts: Iterable[str]) -> set[str]:
     """Return the string literals of all these sources."""
     return {literal for text in texts for literal in find_literals(text)}
+
+
+def collect_main_classes(texts: Iterable[str]) -> list[str]:
+    """Return the binary names of the classes with `main` in all these sources."""
+    return [name for text in texts for name in find_main_classes(text)]
 
 
 def collect_types(texts: Iterable[str]) -> set[str]:

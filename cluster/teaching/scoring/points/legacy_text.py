@@ -13,19 +13,11 @@ _BINARY = re.compile(rb"[\x00-\x08\x0e-\x19\x1c-\x1f]")
 """The control characters that no text has. Escape sequences for colours are text."""
 
 
-def is_windows_text(content: bytes) -> bool:
-    """Whether a file is text, and not UTF-8."""
-    return not content.isascii() and not _BINARY.search(content) and decode_source(content).is_legacy
-
-
-def _has_only_cr(content: bytes) -> bool:
-    """Whether CR separates the lines. Beside line feeds, it is a part of the output, as in a progress bar."""
-    return b"\n" not in content and b"\r" in content.strip() and not _BINARY.search(content)
-
-
 def is_legacy(content: bytes) -> bool:
     """Whether a file is text in a form that programs do not write by default."""
-    return is_windows_text(content) or _has_only_cr(content)
+    # Beside line feeds, CR is a part of the output, as in a progress bar.
+    has_only_cr = b"\n" not in content and b"\r" in content.strip()
+    return not _BINARY.search(content) and (has_only_cr or decode_source(content).is_legacy)
 
 
 def expects_legacy_text(case: Case) -> bool:
@@ -41,8 +33,8 @@ def convert_text(content: bytes) -> bytes:
 def convert_expected(case: Case) -> Case:
     """Return a test with `convert_text` applied to its expected outputs."""
     files = (
-        attrs.evolve(file, expected=file.expected and convert_text(file.expected))
-        for file in case.output_files
+        attrs.evolve(each, expected=each.expected and convert_text(each.expected))
+        for each in case.output_files
     )
     expected = None if case.expected is None else convert_text(case.expected)
     return attrs.evolve(case, expected=expected, output_files=tuple(files))

@@ -34,15 +34,11 @@ class MissingClasses:
         messages = [(file, text) for file, text in split_messages(grade.compiler) if ".java:" in text]
         # A class in a file with a syntax error is unknown to javac, but it is not missing.
         is_broken = any(file not in files and ERROR_MARK in text for file, text in messages)
-        names = []
-        others = []
-        for _file, text in messages:
-            if not is_broken and (name := self._find_name(text)):
-                names.append(name)
-            else:
-                others.append(text)
-        self.names = list(dict.fromkeys(names))
-        self.other_messages = "".join(others) if names else grade.compiler
+        found = [("" if is_broken else self._find_name(text), text) for _file, text in messages]
+        self.names = list(dict.fromkeys(name for name, _text in found if name))
+        self.other_messages = (
+            "".join(text for name, text in found if not name) if self.names else grade.compiler
+        )
 
     def describe(self) -> str:
         """Return a sentence for the student; empty if no class is missing."""

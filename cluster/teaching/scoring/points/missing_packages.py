@@ -59,12 +59,9 @@ def _is_uncovered(assignment: Assignment, sources: Sequence[SourceFile], solutio
 def _find_dependent(assignment: Assignment, importing: Sequence[SourceFile]) -> list[SourceFile]:
     """Return the sources that do not compile without these."""
     broken = set(importing)
-    dependent = []
-    for source in assignment.sources:
-        used = find_reachable(assignment.sources, find_identifiers(source.text))
-        if source in broken or not broken.isdisjoint(used):
-            dependent.append(source)
-    return dependent
+    sources = assignment.sources
+    used = ([source, *find_reachable(sources, find_identifiers(source.text))] for source in sources)
+    return [each[0] for each in used if not broken.isdisjoint(each)]
 
 
 def _shorten_paths(assignment: Assignment, sources: Sequence[SourceFile]) -> list[str]:

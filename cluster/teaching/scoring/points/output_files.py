@@ -18,13 +18,11 @@ _SPARE_BYTES = 64 * 1024
 
 def can_share_job(tests: Sequence[Sequence[OutputFile]]) -> bool:
     """Whether one job can return the files of these tests. Its runs get equal shares of the limits."""
-    bytes_per_run = 2 * max(map(_count_expected_bytes, tests)) + _SPARE_BYTES
+    bytes_per_run = (
+        2 * max(sum(len(file.expected or b"") for file in files) for files in tests) + _SPARE_BYTES
+    )
     files_per_run = max(map(len, tests))
     return len(tests) * bytes_per_run <= BYTES_MAX and len(tests) * files_per_run <= REQUEST_FILES_MAX
-
-
-def _count_expected_bytes(files: Sequence[OutputFile]) -> int:
-    return sum(len(file.expected or b"") for file in files)
 
 
 def compare_files(
@@ -48,9 +46,9 @@ def compare_content(expected: bytes, written: bytes, compare: CompareSettings) -
     if b"\0" in expected:
         return "" if expected == written else f"byte {alike(expected, written) + 1} differs"
     if compare.mode == "contains" and expected.strip():
-        expected_text = expected.decode("utf-8-sig", "replace")
-        written_text = written.decode("utf-8-sig", "replace")
-        return compare_contained(expected_text, written_text)
+        return compare_contained(
+            expected.decode("utf-8-sig", "replace"), written.decode("utf-8-sig", "replace")
+        )
     if compare.mode == "tokens" or compare.relative or compare.absolute:
         return difference(expected, written, Comparison.TOKENS, compare.relative, compare.absolute)
     return difference(expected, written, Comparison.EXACT if compare.mode == "exact" else Comparison.LINES)

@@ -58,14 +58,6 @@ class _Part:
     is_inline: bool
 
 
-@attrs.frozen
-class _PromptEnd:
-    """A place at which a submission's prompt may end; `is_free` if it stands for no expected prompt."""
-
-    position: int
-    is_free: bool
-
-
 def shorten(text: str) -> str:
     """Return the start of a text for a message."""
     return text if len(text) <= _SHOWN_MAX else f"{text[:_SHOWN_MAX]}..."
@@ -140,7 +132,7 @@ class PromptComparison:
         """Try a part after each possible prompt, and return the place after its first match."""
         differences = []
         for start in islice(self._find_starts(output, position, part.prompts), _STARTS_MAX):
-            end = self._match(part, output, start)
+            end = (self._match_words if self._by_words else self._match_lines)(part, output, start)
             if isinstance(end, Difference):
                 differences.append(end)
             elif is_last and (extra := output[end:].strip(_WHITE)):
@@ -150,8 +142,7 @@ class PromptComparison:
                 return end
         # Among equally long matches, the last quotes the fewest prompts.
         closest = max(reversed(differences), key=lambda difference: difference.matched)
-        has_no_prompt = part.prompts and len(differences) == 1 and output[position:].strip()
-        if has_no_prompt:
+        if part.prompts and len(differences) == 1 and output[position:].strip():  # no prompt was found
             return Difference(closest.matched, f"{closest.message} ({_PROMPT_RULE})")
         return closest
 
@@ -164,28 +155,22 @@ class PromptComparison:
             yield start
             if remaining[start] == 0:
                 continue
-            for end in self._list_prompts(output, start):
-                if end.position not in remaining:
-                    waiting.append(end.position)
-                prompts_left = remaining[start] if end.is_free else remaining[start] - 1
-                remaining[end.position] = max(remaining.get(end.position, 0), prompts_left)
+            for end, is_free in self._list_prompts(output, start):
+                if end not in remaining:
+                    waiting.append(end)
+                remaining[end] = max(remaining.get(end, 0), remaining[start] - (not is_free))
 
-    def _list_prompts(self, output: str, position: int) -> list[_PromptEnd]:
-        """Return the places at which the next prompt may end."""
+    def _list_prompts(self, output: str, position: int) -> list[tuple[int, bool]]:
+        """Return the places at which the next prompt may end, and whether it replaces no expected one."""
         start = _skip(_SPACE, output, position)
         line = output[start : start + PROMPT_MAX].partition("\n")[0].rstrip()
         marked = set(_find_prompt_ends(line))
         literals = {end for end in self._lengths if line[:end] in self._literals and end <= len(line)}
         ends = marked | {end for end in literals if end == len(line) or " " in line[:end]}
-        return [_PromptEnd(start + end, is_free=end == len(line) and end in marked) for end in sorted(ends)]
-
-    def _match(self, part: _Part, output: str, position: int) -> int | Difference:
-        """Return the place in the output after an expected part."""
-        if self._by_words:
-            return self._match_words(part.text, output, position)
-        return self._match_lines(part, output, position)
+        return [(start + end, end == len(line) and end in marked) for end in sorted(ends)]
 
     def _match_lines(self, part: _Part, output: str, position: int) -> int | Difference:
+        """Return the place in the output after an expected part."""
         lines = part.text.rstrip(_WHITE).split("\n") if part.text.strip() else []
         if part.prompts and lines:
             position = _skip(_BLANK_LINES, output, position)
@@ -206,8 +191,8 @@ class PromptComparison:
             position = end + 1
         return position
 
-    def _match_words(self, part: str, output: str, position: int) -> int | Difference:
-        words = _WORD.findall(part)
+    def _match_words(self, part: _Part, output: str, position: int) -> int | Difference:
+        words = _WORD.findall(part.text)
         found_words = islice(_WORD.finditer(output, position), len(words))
         for number, (word, found) in enumerate(zip_longest(words, found_words)):
             if found is None or not (word == found[0] or self._accepts(_encode(word), _encode(found[0]))):

@@ -5,19 +5,10 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
-from typing import NamedTuple
 
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.responses import UnitResult
 from cluster.teaching.scoring.points.rubric import Item, TestId
-
-
-class _Mismatch(NamedTuple):
-    """The differences between a test and a result. In a comparison, each outweighs all later ones."""
-
-    in_signature: bool
-    in_tags: bool
-    in_name: bool
 
 
 def match_overloads(
@@ -33,21 +24,17 @@ def match_overloads(
     matched = {unit: result for unit, result in listed.items() if unit not in items}
     for units in groups.values():
         unused = {unit: listed[unit] for unit in units if unit in listed}
-        candidates = []
-        for unit, position in product(units, unused):
-            candidates.append((_compare(items[unit], listed[position]), unit, position))
+        candidates = ((_compare(items[unit], listed[at]), unit, at) for unit, at in product(units, unused))
         for _mismatch, unit, position in sorted(candidates):  # the most similar pairs are matched first
             if unit not in matched and position in unused:
                 matched[unit] = unused.pop(position)
     return matched
 
 
-def _compare(item: Item, result: UnitResult) -> _Mismatch:
-    return _Mismatch(
-        in_signature=item.signature != result.signature,
-        in_tags=item.tags != frozenset(result.tags),
-        in_name=item.name != result.display_name.removesuffix("()"),
-    )
+def _compare(item: Item, result: UnitResult) -> tuple[bool, bool, bool]:
+    """Return the differences between a test and a result. Each outweighs all later ones."""
+    name = result.display_name.removesuffix("()")
+    return item.signature != result.signature, item.tags != frozenset(result.tags), item.name != name
 
 
 def check_overloads(items: Iterable[Item]) -> Iterator[Doubt]:

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from functools import reduce
 
 import msgspec
+from msgspec.structs import replace
 
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
@@ -46,16 +47,12 @@ class Compilation(msgspec.Struct, frozen=True, omit_defaults=True):
     @property
     def notes(self) -> tuple[str, ...]:
         """The worker's own notes, such as that it moved the program to the tests' package."""
-        return tuple(
-            diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == MOVED_PACKAGE_CODE
-        )
+        return tuple(each.message for each in self.diagnostics if each.code == MOVED_PACKAGE_CODE)
 
     @property
     def ignored_tests(self) -> tuple[str, ...]:
         """The warnings about test methods that JUnit does not run."""
-        return tuple(
-            diagnostic.message for diagnostic in self.diagnostics if diagnostic.code == IGNORED_TEST_CODE
-        )
+        return tuple(each.message for each in self.diagnostics if each.code == IGNORED_TEST_CODE)
 
     @property
     def missing_packages(self) -> tuple[Diagnostic, ...]:
@@ -147,16 +144,9 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
         return base64.b64decode(self.stdout_base64) if self.stdout_base64 else self.stdout.encode()
 
 
-_PRIMITIVES = {
-    "B": "byte",
-    "C": "char",
-    "D": "double",
-    "F": "float",
-    "I": "int",
-    "J": "long",
-    "S": "short",
-    "Z": "boolean",
-}
+_PRIMITIVES = dict(
+    zip("BCDFIJSZ", ("byte", "char", "double", "float", "int", "long", "short", "boolean"), strict=True)
+)
 
 
 def _simplify_type(name: str) -> str:
@@ -165,9 +155,7 @@ def _simplify_type(name: str) -> str:
     if element != name:
         element = _PRIMITIVES.get(element) or element.removeprefix("L")
     element = element.removesuffix(";")
-    is_array = element != name
-    _outer, _dollar, simple_name = element.rpartition("$")
-    return f"{simple_name}[]" if is_array else simple_name
+    return element.rpartition("$")[2] + ("" if element == name else "[]")
 
 
 class UnitResult(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -268,9 +256,13 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     opened_files: tuple[str, ...] = ()
 
     @property
+    def compiler_text(self) -> str:
+        return self.compilation.text if self.compilation else ""
+
+    @property
     def has_compile_errors(self) -> bool:
         """Whether javac reported an error. The unit tests that do not reach it may still have run."""
-        return self.compilation is not None and ERROR_MARK in self.compilation.text
+        return ERROR_MARK in self.compiler_text
 
     @property
     def student_hint(self) -> str:
@@ -320,8 +312,12 @@ class SubmissionResults(msgspec.Struct, frozen=True):
     cases: Sequence[ProgramOutcome]
 
     def list_all(self) -> list[ProgramOutcome]:
-        """Return the results of all jobs."""
         return [result for result in (self.unit_tests, self.visible_tests, *self.cases) if result]
+
+    @property
+    def units(self) -> ProgramOutcome:
+        """The result of all unit tests; an empty one if there are none."""
+        return self.unit_tests or ProgramOutcome(Verdict.OK)
 
     def list_public(self) -> list[ProgramOutcome]:
         """Return the results of the jobs without hidden unit tests. Feedback may quote only these."""
@@ -365,33 +361,22 @@ class Accepted(msgspec.Struct, frozen=True):
 def merge_uses(reports: Sequence[UseReport | None]) -> UseReport | None:
     """Return the uses of several jobs of a program; None if one is unknown, or if there is no job."""
     known = [report for report in reports if report is not None]
-    if not known or len(known) < len(reports):
-        return None
-    return reduce(UseReport.merge, known)
+    return reduce(UseReport.merge, known) if known and len(known) == len(reports) else None
 
 
 def truncate(result: ProgramOutcome, *, keeps_output: bool = False) -> ProgramOutcome:
     """Drop the fields that no report shows, and truncate long output unless it is to be kept."""
-    compilation = result.compilation
-    if compilation is not None:
+    if compilation := result.compilation:
         kept = tuple(diagnostic for diagnostic in compilation.diagnostics if diagnostic.code in _KEPT_CODES)
-        compilation = msgspec.structs.replace(compilation, diagnostics=kept, main_class="")
-    runs = result.runs if keeps_output else tuple(map(_truncate_run, result.runs))
-    unit_tests = tuple(map(_truncate_unit_test, result.unit_tests))
-    return msgspec.structs.replace(result, compilation=compilation, runs=runs, unit_tests=unit_tests)
-
-
-def _truncate_run(run: CaseResult) -> CaseResult:
-    return msgspec.structs.replace(
-        run,
-        stdout=run.stdout[:OUTPUT_MAX],
-        stderr=run.stderr[:OUTPUT_MAX],
-        stdout_base64="",
-        value=None,
-        files=(),
-        files_omitted=(),
+        compilation = replace(compilation, diagnostics=kept, main_class="")
+    runs = result.runs
+    if not keeps_output:
+        bare = (replace(run, stdout_base64="", value=None, files=(), files_omitted=()) for run in runs)
+        runs = tuple(
+            replace(run, stdout=run.stdout[:OUTPUT_MAX], stderr=run.stderr[:OUTPUT_MAX]) for run in bare
+        )
+    tests = (
+        replace(each, stdout=each.stdout[:OUTPUT_MAX], trace=each.trace[:OUTPUT_MAX])
+        for each in result.unit_tests
     )
-
-
-def _truncate_unit_test(test: UnitResult) -> UnitResult:
-    return msgspec.structs.replace(test, stdout=test.stdout[:OUTPUT_MAX], trace=test.trace[:OUTPUT_MAX])
+    return replace(result, compilation=compilation, runs=runs, unit_tests=tuple(tests))

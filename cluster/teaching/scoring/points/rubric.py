@@ -16,12 +16,12 @@ from msgspec import UnsetType
 from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.source.declarations import read_declarations
+from cluster.source.declarations import list_classes
 from cluster.source.junit_source import DeclaredTest, Outline, find_tests
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
 from cluster.teaching.scoring.model.scheme import Selection
-from cluster.teaching.scoring.model.settings import GroupSettings, Settings
+from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.java_names import (
@@ -133,6 +133,9 @@ class Rubric:
     may_omit_visible_job: bool = False
     is_from_solution: bool = False
 
+    def with_warnings(self, *warnings: Notice) -> Rubric:
+        return attrs.evolve(self, warnings=(*self.warnings, *warnings))
+
     @property
     def has_hidden_units(self) -> bool:
         """Whether a unit test is hidden, so that the visible ones need a job of their own."""
@@ -157,21 +160,14 @@ def may_share_jvm(assignment: Assignment, secret: Collection[int] = ()) -> bool:
 
     In a shared JVM, a program can pass data to later tests, so no visible test may follow a hidden one.
     """
-    follows_hidden = False
-    for position, is_hidden in enumerate(list_hidden_cases(assignment)):
-        if is_hidden or position in secret:
-            follows_hidden = True
-        elif follows_hidden:
-            return False
-    return assignment.settings.share_jvm
+    hidden = [is_hidden or at in secret for at, is_hidden in enumerate(list_hidden_cases(assignment))]
+    return assignment.settings.share_jvm and hidden == sorted(hidden)
 
 
 def list_hidden_cases(assignment: Assignment) -> list[bool]:
     """Return for each input/output test whether it is hidden."""
-    return [
-        case.is_secret or _create_case_item(case).matches(assignment.settings.hidden)
-        for case in assignment.cases
-    ]
+    hidden = assignment.settings.hidden
+    return [case.is_secret or _create_case_item(case).matches(hidden) for case in assignment.cases]
 
 
 def _create_case_item(case: Case) -> Item:
@@ -187,9 +183,7 @@ def index_results(results: Iterable[UnitResult], expected: Collection[TestId]) -
     """
     methods = [result for result in results if not result.is_class_failure]
     methods.sort(key=lambda result: result.name)  # the ordinals must not depend on the order of execution
-    ids = _number_overloads(
-        (result.test_class, result.method, _count_parameters(result)) for result in methods
-    )
+    ids = _number_overloads((each.test_class, each.method, _count_parameters(each)) for each in methods)
     listed = dict(zip(ids, methods, strict=True))
     indexed = dict(listed)
     for unit in expected:
@@ -202,7 +196,7 @@ def index_results(results: Iterable[UnitResult], expected: Collection[TestId]) -
 
 
 def _count_parameters(result: UnitResult) -> int:
-    _method, _parenthesis, parameters = result.name.partition("(")
+    parameters = result.name.partition("(")[2]
     return parameters.count(",") + 1 if parameters.strip(")") else 0
 
 
@@ -218,12 +212,8 @@ def _index_declared(
 ) -> dict[TestId, DeclaredTest]:
     """Return the tests by id in the order of the sources, but overloads in the order of their results."""
     names = {(result.test_class, result.signature): result.name for result in of_solution}
-
-    def get_result_name(test: DeclaredTest) -> str:
-        return names.get((test.test_class, test.signature), test.signature)
-
     overloads: dict[tuple[str, str, int], list[DeclaredTest]] = defaultdict(list)
-    for test in sorted(tests, key=get_result_name):
+    for test in sorted(tests, key=lambda each: names.get((each.test_class, each.signature), each.signature)):
         overloads[test.test_class, test.method, test.parameters].append(test)
     ids = _number_overloads((test.test_class, test.method, test.parameters) for test in tests)
     return {unit: overloads[unit.overload_key][unit.ordinal] for unit in ids}
@@ -249,16 +239,13 @@ def build_items(
     Raises:
         ConfigError: the points of a test cannot be read, or the solution has no result for a test.
     """
-    items = list(
-        _build_unit_items(assignment, baseline or ProgramOutcome(Verdict.OK), is_solution=is_solution)
-    )
-    items += map(_create_case_item, assignment.cases)
-    items = [_apply_settings(item, assignment.settings) for item in items]
+    units = _build_unit_items(assignment, baseline or ProgramOutcome(Verdict.OK), is_solution=is_solution)
+    cases = map(_create_case_item, assignment.cases)
+    items = [_apply_settings(item, assignment.settings) for item in (*units, *cases)]
     if assignment.scheme and (groups := _build_groups(assignment, items)):
         counted = collect_members(group for group in groups if group.points)
-        for position, item in enumerate(items):
-            if position not in counted:  # a scheme gives points only through its criteria
-                items[position] = attrs.evolve(item, points=0.0)
+        # A scheme gives points only through its criteria.
+        items = [item if at in counted else attrs.evolve(item, points=0.0) for at, item in enumerate(items)]
     return tuple(items)
 
 
@@ -273,15 +260,13 @@ def _build_unit_items(
     ignored = "\n".join(baseline.compilation.ignored_tests) if baseline.compilation else ""
     if is_solution:
         failed_classes = {result.test_class for result in baseline.unit_tests if result.is_class_failure}
-        ids = [unit for unit in declared if unit in listed or unit.test_class in failed_classes]
-        ids += undeclared
+        ids = [unit for unit in declared if unit in listed or unit.test_class in failed_classes] + undeclared
         _check_reported(assignment, [test for test in found if f".{test.method} " not in ignored], ids)
         signatures = _list_overloads(ids, {**declared, **listed})
     else:
         # The sources do not show that a test is TestNG's, but the compiler's warnings do.
         foreign = {unit for unit in declared if f" {unit.test_class}.{unit.method} " in ignored}
-        ids = [unit for unit in declared if unit in listed or unit not in foreign]
-        ids += undeclared
+        ids = [unit for unit in declared if unit in listed or unit not in foreign] + undeclared
         signatures = _list_overloads(ids, declared)
     # Gradescope's listeners report only the tests that have its annotation.
     default = 0.0 if any(test.find("GradedTest") for test in found) else DEFAULT_POINTS
@@ -321,12 +306,8 @@ def _check_reported(assignment: Assignment, declared: Sequence[DeclaredTest], id
     A runner of JUnit 4, or a method `suite`, may choose not to run a test.
     """
     reported = {(unit.test_class, unit.method) for unit in ids}
-    missing = [
-        test
-        for test in declared
-        if (test.test_class, test.method) not in reported and not test.find("Disabled", "Ignore")
-    ]
-    if not missing:
+    enabled = (test for test in declared if not test.find("Disabled", "Ignore"))
+    if not (missing := [test for test in enabled if (test.test_class, test.method) not in reported]):
         return
     outline = Outline(source.text for source in assignment.select(Role.TEST, Role.PROVIDED))
     if names := [f"{test.test_class}.{test.method}" for test in missing if not outline.has_runner(test)]:
@@ -340,29 +321,24 @@ def list_criteria(assignment: Assignment, items: Sequence[Item]) -> Iterator[Gro
     """Yield each criterion of the assignment's scheme; without members if a command selects no test."""
     if not assignment.scheme:
         return
-    paths: dict[str, str] = {}
-    for source in assignment.select(Role.TEST):
-        paths |= dict.fromkeys(read_declarations(source.text).names(), source.path)
+    paths = {name: each.path for each in assignment.select(Role.TEST) for name in list_classes([each.text])}
     cases = {item.key: position for position, item in enumerate(items) if not item.unit}
     for criterion in assignment.scheme.criteria:
         selected = [_select_units(selection, items, paths) for selection in criterion.selections]
-        members: set[int] = set()
-        if all(selected):
-            members.update(cases[name] for name in criterion.cases)
-            members.update(*selected)
+        members = {cases[name] for name in criterion.cases}.union(*selected) if all(selected) else ()
         yield Group(criterion.name, criterion.points, tuple(sorted(members)))
 
 
 def _select_units(selection: Selection, items: Sequence[Item], paths: Mapping[str, str]) -> set[int]:
     """Return the positions of the enabled unit tests that a command runs. `paths` locates test classes."""
-    positions = set()
-    for position, item in enumerate(items):
-        if item.unit is None or item.disabled:
-            continue
-        path = paths.get(strip_nested(item.unit.test_class), "")
-        if selection.contains(path, item.unit.test_class, item.unit.method, item.tags):
-            positions.add(position)
-    return positions
+    return {
+        position
+        for position, item in enumerate(items)
+        if (unit := item.unit) and not item.disabled
+        if selection.contains(
+            paths.get(strip_nested(unit.test_class), ""), unit.test_class, unit.method, item.tags
+        )
+    }
 
 
 def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group, ...]:
@@ -373,25 +349,21 @@ def _build_groups(assignment: Assignment, items: Sequence[Item]) -> tuple[Group,
     groups = []
     ungrouped = {position: item for position, item in enumerate(items) if not item.disabled}
     for group in assignment.settings.groups:
-        patterns = _list_patterns(group)
-        members = tuple(position for position, item in ungrouped.items() if item.matches(patterns))
+        members = tuple(position for position, item in ungrouped.items() if item.matches(group.patterns))
         for position in members:  # a test belongs to the first group that names it
             del ungrouped[position]
-        groups.append(Group(", ".join(patterns), group.points, members))
+        groups.append(Group(", ".join(group.patterns), group.points, members))
     return tuple(groups)
 
 
 def _choose_keys(ids: Sequence[TestId]) -> dict[TestId, str]:
     """Return `Item.key` of each test. Later tests of the same name get a number."""
-    classes = {unit.test_class for unit in ids}
-    class_counts = Counter(map(strip_package, classes))
+    class_counts = Counter(map(strip_package, {unit.test_class for unit in ids}))
     seen: Counter[str] = Counter()
     keys = {}
     for unit in ids:
         class_name = strip_package(unit.test_class)
-        if class_counts[class_name] > 1:
-            class_name = unit.test_class
-        key = f"{class_name}.{unit.method}"
+        key = f"{unit.test_class if class_counts[class_name] > 1 else class_name}.{unit.method}"
         seen[key] += 1
         keys[unit] = key if seen[key] == 1 else f"{key} ({seen[key]})"
     return keys
@@ -412,13 +384,12 @@ def _create_unit_item(
     tags = listed.tags if listed else list_declared_tags(declared)
     is_configured = _find_configured_points(aliases, settings) is not None
     visibility = _read_visibility(declared)
-    class_name, _dot, _method = key.rpartition(".")
     return Item(
         key,
         name=_choose_name(declared, listed),
         aliases=aliases,
         points=DEFAULT_POINTS if is_configured else _read_points(key, declared, tags, default_points),
-        group=class_name,
+        group=key.rpartition(".")[0],
         unit=unit,
         disabled=_is_disabled(declared, listed, is_solution=is_solution),
         hidden=visibility != VISIBLE,
@@ -446,8 +417,7 @@ def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str], default:
     # JUnit drops a tag with white space, such as `9 points`, so only the source has it.
     stated = list_declared_tags(declared)
     for tag in (*stated, *tags) if any(" " in tag for tag in stated) else tags:
-        points = points_in(tag.replace(" ", ""))
-        if points is not None:
+        if (points := points_in(tag.replace(" ", ""))) is not None:
             return points
     if graded := declared.find("GradedTest"):
         return _parse_weight(key, graded.elements.get("max_score") or graded.elements.get("points") or "1")
@@ -457,10 +427,7 @@ def _read_points(key: str, declared: DeclaredTest, tags: Sequence[str], default:
 def _read_visibility(declared: DeclaredTest) -> str:
     """Return the visibility in `@GradedTest`. An unknown value hides the test, as that reveals nothing."""
     graded = declared.find("GradedTest")
-    if not graded:
-        return VISIBLE
-    _enum, _dot, constant = graded.text("visibility").rpartition(".")
-    visibility = constant.lower() or VISIBLE
+    visibility = (graded.text("visibility") if graded else "").rpartition(".")[2].lower() or VISIBLE
     return visibility if visibility in _VISIBILITIES else NEVER
 
 
@@ -475,11 +442,8 @@ def _is_disabled(declared: DeclaredTest, listed: UnitResult | None, *, is_soluti
 
 def _list_aliases(test_class: str, method: str, nested_class: str = "") -> tuple[str, ...]:
     """Return the names of a test's method, class and package, in each spelling that settings may use."""
-    spellings = []
-    for name in (strip_package(test_class), test_class, strip_package(nested_class), nested_class):
-        if name:
-            spellings += [name, name.replace("$", ".")]
-    classes = list(dict.fromkeys(spellings))
+    names = filter(None, (strip_package(test_class), test_class, strip_package(nested_class), nested_class))
+    classes = dict.fromkeys(spelling for name in names for spelling in (name, name.replace("$", ".")))
     qualified_methods = [f"{name}.{method}" for name in classes]
     return (method, *classes, *qualified_methods, get_package(test_class))
 
@@ -487,7 +451,7 @@ def _list_aliases(test_class: str, method: str, nested_class: str = "") -> tuple
 def has_named_points(settings: Settings, test_class: str, method: str) -> bool:
     """Whether `points` or `groups` gives a unit test points by a name. A bare `*` names no test."""
     aliases = _list_aliases(test_class, method)
-    named = [(pattern, group.points) for group in settings.groups for pattern in _list_patterns(group)]
+    named = [(pattern, group.points) for group in settings.groups for pattern in group.patterns]
     if isinstance(settings.points, Mapping):
         named += settings.points.items()
     for pattern, points in named:
@@ -510,10 +474,8 @@ def _parse_weight(key: str, text: str) -> float:
 
 def _find_configured_points(aliases: Sequence[str], settings: Settings) -> float | None:
     """Return the points that assignment.yml gives a test. The first matching pattern counts."""
-    if isinstance(settings.points, UnsetType):
-        return None
     if not isinstance(settings.points, Mapping):
-        return settings.points
+        return None if isinstance(settings.points, UnsetType) else settings.points
     for pattern, points in settings.points.items():
         if any(fnmatchcase(alias, pattern) for alias in aliases):
             return points
@@ -527,10 +489,6 @@ def _apply_settings(item: Item, settings: Settings) -> Item:
     return attrs.evolve(item, points=0.0 if item.disabled else points, hidden=hidden)
 
 
-def _list_patterns(group: GroupSettings) -> tuple[str, ...]:
-    return (group.tests,) if isinstance(group.tests, str) else group.tests
-
-
 def check_patterns(settings: Settings, items: Sequence[Item]) -> Iterator[Doubt]:
     """Yield a doubt for each name in `points` and `groups` that matches no test.
 
@@ -541,7 +499,7 @@ def check_patterns(settings: Settings, items: Sequence[Item]) -> Iterator[Doubt]
         if not any(item.matches([pattern]) for item in items):
             raise SettingError("hidden", f"no test is called `{pattern}`: correct the name, or remove it")
     weights = settings.points if isinstance(settings.points, Mapping) else {}
-    patterns = [*weights, *(pattern for group in settings.groups for pattern in _list_patterns(group))]
+    patterns = [*weights, *(pattern for group in settings.groups for pattern in group.patterns)]
     named = [pattern for pattern in patterns if pattern.strip("*")]
     unnamed = [alias for item in items if not item.matches(named) for alias in item.aliases]
     for pattern in patterns:

@@ -24,8 +24,7 @@ def explain_scanner(message: str, trace: str, sources: Mapping[str, str]) -> str
     is_unit_test = message.endswith(_HARNESS_REMARK)
     if "NoSuchElementException" not in message or not (is_unit_test or _FRAME in trace):
         return message
-    lines = []
-    static = []
+    lines, static = [], []
     for path, text in sources.items():
         code = mask_code(text)
         for found in _CREATION.finditer(code):

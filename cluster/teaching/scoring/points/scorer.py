@@ -11,10 +11,10 @@ from msgspec.structs import replace
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 from cluster.teaching.scoring.model.assignment import Environment, Role
-from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import verdicts, withholding
-from cluster.teaching.scoring.points.dialogs import describe_missing_screen, has_missed_screen
+from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen
 from cluster.teaching.scoring.points.grades import Grade, Test, scale_points, split_messages, sum_tests
 from cluster.teaching.scoring.points.protection import sort_reasons
 from cluster.teaching.scoring.points.responses import (
@@ -72,6 +72,11 @@ def score(
     return _score_jobs(rubric, submission, replace(jobs, visible_tests=visible), notes)
 
 
+def score_results(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Grade:
+    """Score a program that belongs to nobody, for a check."""
+    return score(rubric, Submission(Student(""), ()), results, ())
+
+
 def score_unsealed(
     rubric: Rubric, submission: Submission, notes: Sequence[str], results: Sequence[ProgramOutcome]
 ) -> Grade | None:
@@ -84,7 +89,7 @@ def score_unsealed(
     if not rubric.seal or assignment.shown is None:
         return None
     jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
-    units = jobs.unit_tests or ProgramOutcome(Verdict.OK)
+    units = jobs.units
     public_units = jobs.visible_tests or units
     refusal = _explain_refusal(rubric, units, public_units)
     scored, alone = (verdicts.score_units(rubric, job, refusal).tests for job in (units, public_units))
@@ -118,7 +123,7 @@ def _name_results(
 def _score_jobs(
     rubric: Rubric, submission: Submission, jobs: SubmissionResults, notes: Sequence[str]
 ) -> Grade:
-    units = jobs.unit_tests or ProgramOutcome(Verdict.OK)
+    units = jobs.units
     public_units = jobs.visible_tests or units
     refusal = _explain_refusal(rubric, units, public_units)
     scored = verdicts.score_units(rubric, units, refusal)
@@ -147,10 +152,8 @@ def _score_jobs(
     else:
         grade = withholding.review_unit_tests(rubric, grade, units, scored.unexpected)
 
-    remarks = [f"{_REFUSED}: {reason}" for reason in refusal]
-    remarks += notes
-    remarks += _describe_stubs(grade, public_units)
-    remarks += _describe_compilations(public)
+    remarks = [*(f"{_REFUSED}: {reason}" for reason in refusal), *notes]
+    remarks += (*_describe_stubs(grade, public_units), *_describe_compilations(public))
     if ERROR_MARK in grade.compiler and grade.points and rubric.assignment.scheme and rubric.groups:
         remarks.append(_PARTIAL_BUILD)
     return attrs.evolve(grade, notes=tuple(remarks))
@@ -158,11 +161,8 @@ def _score_jobs(
 
 def _list_quotable_jobs(jobs: SubmissionResults) -> Sequence[ProgramOutcome]:
     """Return the jobs whose messages may explain unknown points. A failure's may quote a hidden test."""
-    if jobs.unit_tests is None:
-        return jobs.cases
-    if jobs.visible_tests is not None and jobs.unit_tests.verdict not in INCONCLUSIVE:
-        return jobs.cases
-    return [jobs.unit_tests, *jobs.cases]
+    is_quotable = jobs.visible_tests is None or jobs.units.verdict in INCONCLUSIVE
+    return [jobs.units, *jobs.cases] if is_quotable else jobs.cases
 
 
 def _is_about_unused_class(rubric: Rubric, grade: Grade, hint: Hint) -> bool:
@@ -179,7 +179,7 @@ def _list_hints(rubric: Rubric, grade: Grade, results: Sequence[ProgramOutcome])
         if note := replace(result, hints=hints).student_hint:
             yield note
             break
-    if any(map(has_missed_screen, results)):
+    if any(lacks_screen(run.message) for result in results for run in result.runs):
         yield describe_missing_screen(rubric.assignment.settings)
 
 
@@ -193,15 +193,10 @@ def _describe_stubs(grade: Grade, units: ProgramOutcome) -> list[str]:
 
 def _describe_compilations(results: Sequence[ProgramOutcome]) -> Iterator[str]:
     """Yield notes on the files that the worker has moved or left out."""
-    notes: list[str] = []
-    left_out: set[str] = set()
-    for result in results:
-        if result.compilation:
-            notes += result.compilation.notes
-        left_out.update(result.left_out)
-    yield from dict.fromkeys(notes)
-    if left_out:
-        names = ", ".join(sorted(left_out))
+    yield from dict.fromkeys(
+        note for result in results if result.compilation for note in result.compilation.notes
+    )
+    if names := ", ".join(sorted({name for result in results for name in result.left_out})):
         yield f"{names} ignored: these names are reserved for the tests and their libraries"
 
 
@@ -239,20 +234,17 @@ def _explain_refusal(rubric: Rubric, whole: ProgramOutcome, public: ProgramOutco
     return lines or ["the submission could influence a hidden test: ask your teacher"]
 
 
-# Removes from javac's messages the quoted lines that may belong to hidden tests.
-#
-# The run of the visible tests still has the initialisers, and each member whose name a visible test mentions.
-
-
 def hide_excerpts(messages: str, rubric: Rubric) -> str:
-    """Return the messages without excerpts of tests and provided sources, except those of visible tests."""
+    """Return javac's messages without excerpts of tests and provided sources, except those of visible tests.
+
+    The run of the visible tests still has the initialisers, and each member that a visible test mentions.
+    """
     tests = {source.name for source in rubric.assignment.select(Role.TEST, Role.PROVIDED)}
     if not rubric.has_hidden_units or not any(name in messages for name in tests):
         return messages
     visible_lines = _list_visible_lines(rubric)
     kept = []
-    follows_secret_header = False
-    follows_excerpt = False
+    follows_secret_header = follows_excerpt = False
     for line in messages.split("\n"):
         header = _HEADER.match(line)
         is_excerpt = follows_secret_header and header is None

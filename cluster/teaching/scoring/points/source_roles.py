@@ -101,31 +101,23 @@ class Survey:
     adding: int = 0
     names: set[str] = attrs.Factory(set)
 
-    def is_changed_by_most(self, source: SourceFile) -> bool:
-        """Whether more than half of the submissions have another version of a source."""
-        return 2 * self.changed[source.path] > self.total
-
 
 def survey_submissions(assignment: Assignment, submissions: Iterable[Mapping[str, str]]) -> Survey:
     """Compare the sources of each submission with those of the assignment."""
     survey = Survey()
     inferred = {source: fingerprint(source.text) for source in assignment.sources if source.inferred}
     test_words = find_test_words(assignment)
-    known = {name for source in assignment.sources for name in source.types}
+    known = assignment.list_types(*Role)
     for sources in submissions:
         survey.total += 1
         by_class: dict[str, str] = {}
         for text in sources.values():
             declarations = read_declarations(text)
             by_class |= dict.fromkeys(declarations.types, text)
-            survey.names.update(declarations.types)
-            survey.names.add(declarations.package)
+            survey.names.update(declarations.types, [declarations.package])
         added = by_class.keys() - known
-        relevant = added & test_words if assignment.tests else added
-        if relevant:
-            survey.adding += 1
-        absent = [source for source in inferred if not source.types & by_class.keys()]
-        if absent:
+        survey.adding += bool(added & test_words if assignment.tests else added)
+        if absent := [source for source in inferred if not source.types & by_class.keys()]:
             words = test_words | collect_words(sources.values())
             needed = absent if assignment.cases else find_reachable(absent, words)
             survey.missing.update(source.path for source in needed)
@@ -170,9 +162,8 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
 def _is_lacking(assignment: Assignment, source: SourceFile) -> bool:
     """Whether the solution lacks a source, which it no longer gets if students write that."""
     names = {basename(file.name) for file in assignment.solution}
-    return (
-        source.reason in {INTERFACE, _NOT_IN_SOLUTION} and bool(names) and basename(source.path) not in names
-    )
+    is_supplied = source.reason in {INTERFACE, _NOT_IN_SOLUTION}
+    return is_supplied and bool(names) and basename(source.path) not in names
 
 
 def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | None:
@@ -181,7 +172,7 @@ def _resolve(source: SourceFile, survey: Survey, *, is_plain: bool) -> Role | No
         return source.role
     changed = survey.changed[source.path]
     missing = survey.missing[source.path]
-    most_change_it = survey.is_changed_by_most(source)
+    most_change_it = 2 * changed > survey.total
     # A single submission may be wrong, so it takes several to contradict the assignment's own evidence.
     if source.role is Role.STUDENT:
         is_contradicted = missing > 1 and not survey.present[source.path]

@@ -35,11 +35,8 @@ def find_own_line(stack: str, own_files: Set[str]) -> str:
     """
     threads = _THREAD_START.split(stack)
     threads.sort(key=lambda thread: not thread.partition("\n")[0].endswith(_RUNNABLE))
-    for thread in threads:
-        for file, line in _FRAME.findall(thread):
-            if file in own_files:
-                return f"{file}:{line}"
-    return ""
+    frames = (frame for thread in threads for frame in _FRAME.findall(thread))
+    return next((f"{file}:{line}" for file, line in frames if file in own_files), "")
 
 
 def locate_timeouts(grade: Grade, assignment: Assignment, paths: Iterable[str]) -> Grade:

@@ -38,8 +38,7 @@ def find_timed_driver(assignment: Assignment, case: Case) -> str:
     """Return the path of the driver that a test starts, if it keeps time; otherwise an empty text."""
     if case.call:
         return ""
-    own = case.launch.main_class if case.launch else case.main_class
-    started = get_top_level_name(own or assignment.settings.common_main_class)
+    started = get_top_level_name(assignment.get_main_class(case))
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     unchanged = [source for source in assignment.select(Role.STUDENT) if source.reason == BY_SUBMISSIONS]
     for source in (*supplied, *unchanged):
@@ -52,7 +51,5 @@ def find_timed_driver(assignment: Assignment, case: Case) -> str:
 
 def _keeps_time(text: str) -> bool:
     code = strip_code(text)
-    if _CLOCK.search(code):
-        return True
-    words = find_identifiers(text)
-    return any(owner in words and re.search(call, code) for owner, call in _TIMED_CALLS.items())
+    calls = (_TIMED_CALLS[owner] for owner in _TIMED_CALLS.keys() & find_identifiers(text))
+    return bool(_CLOCK.search(code)) or any(re.search(call, code) for call in calls)

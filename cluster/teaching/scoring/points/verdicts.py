@@ -43,11 +43,8 @@ def score_units(rubric: Rubric, job: ProgramOutcome, refusal: Sequence[str]) -> 
     items = {item.unit: item for item in rubric.items if item.unit}
     if refusal:
         refused = UnitResult("", "", Verdict.NOT_RUN, message=refusal[0])
-        return ScoredUnits(
-            [_score_unit(rubric, item, refused, job) for item in items.values()], unexpected=[]
-        )
-    listed = index_results(job.unit_tests, items)
-    listed = match_overloads(listed, items)
+        return ScoredUnits([_score_unit(rubric, item, refused, job) for item in items.values()], [])
+    listed = match_overloads(index_results(job.unit_tests, items), items)
     tests = [_score_unit(rubric, item, listed.get(unit), job) for unit, item in items.items()]
     return ScoredUnits(tests, unexpected=[unit for unit in listed if unit not in items])
 
@@ -58,12 +55,8 @@ def _score_unit(rubric: Rubric, item: Item, result: UnitResult | None, job: Prog
     result = result or _explain_absence(item, job)
     # Only the assignment may disable a test. One that is skipped because of the submission fails.
     verdict = Verdict.NOT_RUN if result.verdict == Verdict.SKIPPED else result.verdict
-    if (
-        item.invocations
-        and result.invocations is None
-        and verdict in {Verdict.FAILED, Verdict.ERROR}
-        and result.name
-    ):
+    has_failed = result.name and verdict in {Verdict.FAILED, Verdict.ERROR}
+    if item.invocations and result.invocations is None and has_failed:
         verdict = Verdict.INTERNAL_ERROR
         result = replace(result, message="its worker does not count invocations: update the cluster")
     share = _choose_share(verdict)
@@ -108,8 +101,9 @@ def _choose_share(verdict: Verdict) -> float | None:
 def _explain_absence(item: Item, job: ProgramOutcome) -> UnitResult:
     """Return the failure that kept a test from being listed."""
     test_class = item.unit.test_class if item.unit else ""
-    if failure := _find_class_failure(test_class, job):
-        return failure
+    for result in job.unit_tests:  # its class, or one that encloses it, may have failed as a whole
+        if result.is_class_failure and f"{test_class}$".startswith(f"{result.test_class}$"):
+            return result
     has_failed_to_start = not job.unit_tests and job.verdict not in PASSED
     if job.verdict in INCONCLUSIVE or has_failed_to_start:
         return UnitResult(test_class, "", job.verdict, message=job.message)
@@ -117,15 +111,6 @@ def _explain_absence(item: Item, job: ProgramOutcome) -> UnitResult:
         message = "it does not compile with the submission"
         return UnitResult(test_class, "", Verdict.COMPILE_ERROR, message=message)
     return UnitResult(test_class, "", Verdict.NOT_RUN, message="JUnit did not run it")
-
-
-def _find_class_failure(test_class: str, job: ProgramOutcome) -> UnitResult | None:
-    """Return the failure of a test class as such, or of a class that encloses it."""
-    for result in job.unit_tests:
-        encloses = test_class == result.test_class or test_class.startswith(f"{result.test_class}$")
-        if encloses and result.is_class_failure:
-            return result
-    return None
 
 
 def choose_details(scored: Test, alone: Test) -> Test:
@@ -158,8 +143,7 @@ def score_cases(rubric: Rubric, jobs: Iterable[ProgramOutcome]) -> Iterator[Test
     has_stopped = False
     for item, case, run in zip(items, assignment.cases, _list_runs(jobs), strict=True):
         test = _score_case(item, CaseResult(Verdict.NOT_RUN) if has_stopped else run)
-        if stops_at_failure and not test.passed:
-            has_stopped = True
+        has_stopped |= stops_at_failure and not test.passed
         if test.verdict == run.verdict and (remark := explain_case(assignment.settings, case, run)):
             test = attrs.evolve(_add_remark(test, remark), is_locale_suspect=True)
         if _shows_input(assignment, case, test):

@@ -83,9 +83,8 @@ def _check_scheme(rubric: Rubric, scheme: Scheme) -> Iterator[Notice]:
     for criterion, group in zip(scheme.criteria, list_criteria(assignment, rubric.items), strict=True):
         if group.members or not group.points:
             continue
-        names = {
-            word for each in criterion.selections for one in each.included for word in one.name.split(".")
-        }
+        patterns = (pattern for selection in criterion.selections for pattern in selection.included)
+        names = {word for pattern in patterns for word in pattern.name.split(".")}
         paths = [file.path for file in assignment.other_files if not file.path.endswith((ENDING, ".class"))]
         parked = [path for path in paths if basename(path).partition(".")[0] in names]
         answers = [Answer(f"{path} has its tests", {"test_files": [path]}) for path in parked[:1]]

@@ -130,9 +130,9 @@ def find_junit_gap(
     files = {source.name for source in (*assignment.select(Role.TEST), *supplied)}
     # An unknown annotation is dropped, so its test may fail in any way.
     failed = [result for result in results if result.verdict != Verdict.OK]
-    hints = []
-    for result in failed:
-        hints += [hint for hint in result.hints if hint.code == JUNIT_LACKS and hint.file in files]
+    hints = [
+        hint for each in failed for hint in each.hints if hint.code == JUNIT_LACKS and hint.file in files
+    ]
     if not hints:
         return ""
     unit = environment.unit
@@ -146,8 +146,7 @@ def find_junit_gap(
 
 def find_preview_gap(environment: Environment, results: Sequence[ProgramOutcome]) -> str:
     """Return why preview features are missing, if that may be the cause of a compile error."""
-    texts = (result.compilation.text for result in results if result.compilation)
-    return environment.missing_preview if any("error: " in text for text in texts) else ""
+    return environment.missing_preview if any("error: " in each.compiler_text for each in results) else ""
 
 
 def list_missing_packages(compiler_output: str) -> list[str]:
@@ -158,11 +157,10 @@ def list_missing_packages(compiler_output: str) -> list[str]:
 def _find_unknown_imports(assignment: Assignment, results: Sequence[ProgramOutcome]) -> list[str]:
     """Return the missing packages that the submission's own files name. It may use more than the solution."""
     supplied = {source.name for source in assignment.select(Role.TEST, Role.PROVIDED)}
-    messages = []
-    for result in results:
-        errors = result.compilation.missing_packages if result.compilation else ()
-        messages += [error.message for error in errors if error.file not in supplied]
-    return list_missing_packages("\n".join(messages))
+    errors = (
+        error for result in results if result.compilation for error in result.compilation.missing_packages
+    )
+    return list_missing_packages("\n".join(error.message for error in errors if error.file not in supplied))
 
 
 def find_mock_limit(assignment: Assignment, result: ProgramOutcome) -> str:

@@ -12,7 +12,6 @@ from typing import NamedTuple
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.formatting import shown
 from cluster.source.declarations import has_entry_point, read_declarations
-from cluster.source.java_text import find_main_classes
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer
@@ -28,7 +27,7 @@ from cluster.teaching.scoring.points.arguments import (
 )
 from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
 from cluster.teaching.scoring.points.grades import Grade, Test
-from cluster.teaching.scoring.points.java_names import collect_literals, strip_package
+from cluster.teaching.scoring.points.java_names import collect_literals, collect_main_classes, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.output_files import compare_content
@@ -121,7 +120,7 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
     """Return the remedy for a fault of the assignment that would fail a right program in this way."""
     assignment = rubric.assignment
     settings = assignment.settings
-    main_classes = [name for text in sources for name in find_main_classes(text)]
+    main_classes = collect_main_classes(sources)
     is_misnamed = NO_ENTRY_POINT in grade.hint_codes and settings.main_class and main_classes
     if SEVERAL_MAINS in grade.hint_codes or is_misnamed:
         return choose_main_class(assignment, main_classes)
@@ -221,9 +220,7 @@ def _suggest_files(assignment: Assignment, test: Test, sources: Collection[str])
 
 def _list_unknown_files(assignment: Assignment, case: Case, sources: Collection[str]) -> list[str]:
     """Return the file names in a program that a test neither supplies nor compares."""
-    known = {case.input_path, *assignment.settings.output_paths}
-    for file in assignment.data:
-        known.update(file.paths)
+    known = {case.input_path, *assignment.settings.output_paths, *assignment.data_paths}
     literals = set(map(normalize_path, collect_literals(sources)))
     return sorted(filter(is_file_name, literals - known))
 

@@ -33,12 +33,9 @@ def is_balanced(text: str) -> bool:
     for token in tokens:
         if token in _CLOSING:
             expected.append(_CLOSING[token])
-        elif token in _CLOSING.values():
-            if not expected or expected[-1] != token:
-                return False
-            expected.pop()
-    has_code = any(word != ";" for word in tokens)
-    return has_code and not expected
+        elif token in _CLOSING.values() and (not expected or expected.pop() != token):
+            return False
+    return not expected and any(word != ";" for word in tokens)
 
 
 def split_call(text: str) -> tuple[str, str]:
@@ -49,10 +46,7 @@ def split_call(text: str) -> tuple[str, str]:
     depth = 0
     expression_start = 0
     for token, following in pairwise(tokens):
-        if token.text in _CLOSING:
-            depth += 1
-        elif token.text in _CLOSING.values():
-            depth -= 1
+        depth += (token.text in _CLOSING) - (token.text in _CLOSING.values())
         if depth == 0 and _ends_statement(token.text, following.text):
             expression_start = following.start
     return text[:expression_start], text[expression_start : tokens[-1].end]
@@ -68,12 +62,8 @@ def _ends_statement(current: str, following: str) -> bool:
 
 def find_class(name: str, declared: Sequence[str]) -> str:
     """Return the declared class of this qualified name, or else one of its simple name; empty if none is."""
-    if name in declared:
-        return name
-    for candidate in declared:
-        if strip_package(candidate) == strip_package(name):
-            return candidate
-    return ""
+    namesakes = (each for each in declared if strip_package(each) == strip_package(name))
+    return name if name in declared else next(namesakes, "")
 
 
 class CallSource:
@@ -110,21 +100,17 @@ class CallSource:
 def _choose_package(classes: Sequence[str]) -> str:
     """Return the first class's package, or the unnamed one if a class is there: it cannot be imported."""
     packages = [get_package(name) for name in classes]
-    if not packages or "" in packages:
-        return ""
-    return packages[0]
+    return packages[0] if packages and all(packages) else ""
 
 
 def _list_imports(classes: Sequence[str]) -> list[str]:
     """Return the imports of a call. Java allows only one for each simple name."""
     by_simple_name = {strip_package(name): name for name in classes if "." in name}
-    standard = [f"java.{package}.*" for package in _PACKAGES]
-    return [*standard, *by_simple_name.values()]
+    return [*(f"java.{package}.*" for package in _PACKAGES), *by_simple_name.values()]
 
 
-def create_sources(calls: Iterable[CallSource], supplied: Iterable[str]) -> Mapping[str, str]:
+def create_sources(calls: Sequence[CallSource], supplied: Iterable[str]) -> Mapping[str, str]:
     """Return the sources of some calls with their main class. `supplied` are the teacher's classes."""
-    calls = list(calls)
     main = _read_main_class()
     main = main.replace("/* supplied classes */", ", ".join(f'"{name}"' for name in sorted(supplied)))
     main = main.replace("/* calls */", "\n".join(call.dispatch for call in calls))

@@ -5,7 +5,7 @@ A compile error fails only the tests that reach its source. The others run again
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from functools import cached_property
 
 import attrs
@@ -15,17 +15,22 @@ from msgspec.structs import replace
 from cluster.api.requests import Content, Uploads
 from cluster.api.schemas import RunRequest, TestInput
 from cluster.source.declarations import list_classes
-from cluster.source.java_text import find_main_classes, find_words
+from cluster.source.java_text import find_words
 from cluster.source.usage import SourceIndex
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.grades import split_messages
-from cluster.teaching.scoring.points.java_names import collect_literals, strip_nested, strip_package
+from cluster.teaching.scoring.points.java_names import (
+    collect_literals,
+    collect_main_classes,
+    strip_nested,
+    strip_package,
+)
 from cluster.teaching.scoring.points.responses import CaseResult, Compilation, ProgramOutcome
 from cluster.teaching.scoring.tasks.call_sources import MAIN_CLASS, CallSource, create_sources, find_class
 from cluster.teaching.scoring.tasks.rounds import Rounds
-from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
+from cluster.teaching.scoring.tasks.task import Task, hash_json, omit_files, select_sources
 
 _ERROR = ": error: "
 _DETAILS = ("symbol:", "location:", "required:", "found:")
@@ -71,11 +76,10 @@ class Program:
     @cached_property
     def main_classes(self) -> set[str]:
         """The binary names of its classes that declare `main`."""
-        return {name for text in self.sources.values() for name in find_main_classes(text)}
+        return set(collect_main_classes(self.sources.values()))
 
     @cached_property
     def literals(self) -> set[str]:
-        """The strings in its sources."""
         return collect_literals(self.sources.values())
 
     @cached_property
@@ -108,7 +112,9 @@ class CaseJob:
         self._calls: dict[int, CallSource] = {}
         self._missing: dict[int, str] = {}
         self._main_class = options.main_class
-        self._named_class = self._choose_main_class(tests[0].case)
+        first = tests[0].case
+        is_lacking = first.is_main_optional and self._find_class(first.main_class) not in program.main_classes
+        self._named_class = "" if is_lacking else first.main_class
         for number, test in enumerate(tests):
             if call := test.case.call:
                 classes = self._resolve_classes(number, call.classes)
@@ -120,14 +126,7 @@ class CaseJob:
 
     def create_task(self) -> Task:
         """Return the task of all tests."""
-        task = self._build(range(len(self._tests)), omitted=())
-        return attrs.evolve(task, run=self._run)
-
-    def _choose_main_class(self, case: Case) -> str:
-        """Return a test's own main class; empty if it has none, or if the program may and does lack it."""
-        if case.is_main_optional and self._find_class(case.main_class) not in self._program.main_classes:
-            return ""
-        return case.main_class
+        return attrs.evolve(self._build(range(len(self._tests)), omitted=()), run=self._run)
 
     def _resolve_classes(self, number: int, names: Iterable[str]) -> list[str]:
         """Return the program's classes that a test names. The first missing one fails that test."""
@@ -144,30 +143,28 @@ class CaseJob:
         outer, dollar, inner = name.partition("$")
         if found := find_class(outer, self._program.classes):
             return f"{found}{dollar}{inner}"
-        if f"{name}.java" in self._program.sources:  # a compact source file declares no class
-            return name
-        return ""
+        # A compact source file declares no class.
+        return name if f"{name}.java" in self._program.sources else ""
 
-    def _build(self, wanted: Sequence[int], omitted: Iterable[str]) -> Task:
+    def _build(self, wanted: Sequence[int], omitted: Container[str]) -> Task:
         """Return the task of the tests at these positions, without some sources."""
-        files = dict(self._program.files)
-        for name in omitted:
-            del files[name]
+        files = omit_files(self._program.files, omitted)
         tests = []
         for number in wanted:
             files |= self._tests[number].files
             test = self._tests[number].test
-            if number in self._calls:
-                test = replace(test, args=(str(number),))
-            tests.append(test)
-        uses = self._options.uses
+            tests.append(replace(test, args=(str(number),)) if number in self._calls else test)
+        generated: Mapping[str, str] = {}
         if self._calls:
-            generated = self._generate_sources(wanted)
-            files |= generated
-            if uses is not UNSET:
-                uses = replace(uses, provided=(*uses.provided, *generated))
-        if uses is not UNSET:
-            uses = replace(uses, provided=tuple(name for name in uses.provided if name in files))
+            supplied = list_classes(
+                each.text for each in self._assignment.select(Role.PROVIDED, Role.FALLBACK)
+            )
+            generated = create_sources([self._calls[number] for number in wanted], supplied)
+        files |= generated
+        if (uses := self._options.uses) is not UNSET:
+            uses = replace(
+                uses, provided=tuple(name for name in (*uses.provided, *generated) if name in files)
+            )
         request = replace(self._options, files=files, main_class=self._main_class, uses=uses)
         key = hash_json([self._identity, request])
         keys = tuple(hash_json([key, self._tests[number].key]) for number in wanted)
@@ -178,12 +175,6 @@ class CaseJob:
 
         is_probe = self._tests[0].case.awaits_solution
         return Task(request, key, self._program.uploads, tuple(tests), keys, review, keeps_output=is_probe)
-
-    def _generate_sources(self, wanted: Sequence[int]) -> Mapping[str, str]:
-        supplied = self._assignment.select(Role.PROVIDED, Role.FALLBACK)
-        supplied_classes = list_classes(source.text for source in supplied)
-        calls = [self._calls[number] for number in wanted]
-        return create_sources(calls, supplied_classes)
 
     def _review(self, cases: Sequence[Case], result: ProgramOutcome) -> ProgramOutcome:
         if cases[0].awaits_solution:
@@ -204,9 +195,11 @@ class CaseJob:
             (result,) = yield [self._build(wanted, omitted)]
             results.append(result)
             if errors := _find_errors(result):
-                new_failures = self._explain_failures(wanted, errors)
-                remaining = [number for number in wanted if number not in new_failures]
-                unneeded = self._find_unneeded(remaining) - omitted
+                new_failures = {
+                    each: text for each in wanted if (text := self._explain_failure(each, errors))
+                }
+                needed = (self._list_needed(number) for number in wanted if number not in new_failures)
+                unneeded = set(self._program.sources).difference(omitted, *needed)
                 if new_failures or unneeded:  # otherwise, the next job would be the same
                     failures |= new_failures
                     omitted |= unneeded
@@ -217,13 +210,6 @@ class CaseJob:
             runs[number] = CaseResult(Verdict.COMPILE_ERROR, message=message)
         return self._merge(results, tuple(runs[number] for number in numbers))
 
-    def _find_unneeded(self, numbers: Iterable[int]) -> set[str]:
-        """Return the sources that none of these tests reaches."""
-        unneeded = set(self._program.sources)
-        for number in numbers:
-            unneeded.difference_update(self._list_needed(number))
-        return unneeded
-
     def _list_needed(self, number: int) -> list[str]:
         """Return the sources that a test reaches: all of them, unless it names its classes."""
         case = self._tests[number].case
@@ -233,29 +219,23 @@ class CaseJob:
         compact = {f"{self._named_class}.java"} & self._program.sources.keys()
         return self._program.index.find_used(words, compact)
 
-    def _explain_failures(self, numbers: Iterable[int], errors: Mapping[str, str]) -> dict[int, str]:
-        """Return a message for each of these tests that reaches a compile error."""
-        messages = {number: self._explain_failure(number, errors) for number in numbers}
-        return {number: message for number, message in messages.items() if message}
-
     def _explain_failure(self, number: int, errors: Mapping[str, str]) -> str:
+        """Return a message if a test reaches a compile error."""
         for name in self._list_needed(number):
             if name in errors:
                 return f"{name} does not compile"
         call = self._calls.get(number)
-        if call is not None and call.name in errors:
-            return _summarize_error(errors[call.name])
-        return ""
+        return _summarize_error(errors[call.name]) if call and call.name in errors else ""
 
     def _merge(self, results: Sequence[ProgramOutcome], runs: tuple[CaseResult, ...]) -> ProgramOutcome:
         """Return the last result with the messages of all. Those on generated sources quote hidden calls."""
         if not results:
             return ProgramOutcome(Verdict.COMPILE_ERROR, runs[0].message, runs=runs)
-        first = results[0]
-        last = results[-1]
+        first, last = results[0], results[-1]
         quotable = self._program.quotable
         has_secret_source = quotable != self._program.sources.keys()
-        text = self._join_quotable_messages(results)
+        messages = (each for result in results for each in split_messages(result.compiler_text))
+        text = "".join(dict.fromkeys(message for file, message in messages if file in quotable))
         all_diagnostics = first.compilation.diagnostics if first.compilation else ()
         diagnostics = tuple(diagnostic for diagnostic in all_diagnostics if diagnostic.file in quotable)
         return replace(
@@ -268,35 +248,19 @@ class CaseJob:
             hints=tuple(hint for hint in first.hints if hint.file in quotable),
         )
 
-    def _join_quotable_messages(self, results: Sequence[ProgramOutcome]) -> str:
-        messages = []
-        for result in results:
-            if result.compilation is None:
-                continue
-            for file, message in split_messages(result.compilation.text):
-                if file in self._program.quotable:
-                    messages.append(message)
-        return "".join(dict.fromkeys(messages))
-
 
 def _find_errors(result: ProgramOutcome) -> dict[str, str]:
     """Return the first compile error of each file."""
-    if result.verdict != Verdict.COMPILE_ERROR or result.compilation is None:
-        return {}
-    errors: dict[str, str] = {}
-    for file, message in split_messages(result.compilation.text):
-        headline = message.partition("\n")[0]
-        if _ERROR in headline:
-            errors.setdefault(file, message)
-    return errors
+    messages = split_messages(result.compiler_text if result.verdict == Verdict.COMPILE_ERROR else "")
+    return {file: text for file, text in reversed([*messages]) if _ERROR in text.partition("\n")[0]}
 
 
 def _summarize_error(error: str) -> str:
     """Return javac's error about a call in one line, without the generated source and its name."""
     headline, *lines = map(str.strip, error.splitlines())
-    _place, _separator, summary = headline.partition(_ERROR)
-    parts = [summary.rstrip(";")]
-    for line in lines[_EXCERPT_LINES:]:
-        if line.startswith(_DETAILS) and "GradedCall" not in line:
-            parts.append(" ".join(line.split()))
-    return ", ".join(parts)
+    details = (
+        line for line in lines[_EXCERPT_LINES:] if line.startswith(_DETAILS) and "GradedCall" not in line
+    )
+    return ", ".join(
+        [headline.partition(_ERROR)[2].rstrip(";"), *(" ".join(line.split()) for line in details)]
+    )

@@ -20,7 +20,7 @@ _NO_DETAILS = "there are no details, because its result differs without the file
 def run_cases(visible: Task, complete: Task) -> Rounds[ProgramOutcome]:
     """Return the result of the same tests without and with the secret files."""
     shown = yield from run_task(visible)
-    if all(_has_full_points(run) for run in shown.runs):
+    if all(run.verdict in PASSED and run.points == run.points_max for run in shown.runs):
         return shown
     scored = yield from run_task(complete)
     pairs = zip(scored.runs, shown.runs, strict=True)
@@ -28,10 +28,6 @@ def run_cases(visible: Task, complete: Task) -> Rounds[ProgramOutcome]:
     if scored.verdict in INCONCLUSIVE:  # its message is only for the teacher
         shown = replace(shown, verdict=scored.verdict, message=scored.message)
     return replace(shown, runs=runs, uses=scored.uses, public_uses=shown.uses)
-
-
-def _has_full_points(run: CaseResult) -> bool:
-    return run.verdict in PASSED and run.points == run.points_max
 
 
 def _choose_details(scored: CaseResult, shown: CaseResult) -> CaseResult:

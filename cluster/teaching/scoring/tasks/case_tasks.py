@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 from functools import partial
 from itertools import compress
 
@@ -37,7 +37,6 @@ from cluster.teaching.scoring.model.assignment import (
     Environment,
     ProvidedFiles,
     Role,
-    SourceFile,
 )
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.scheme import Launch
@@ -66,8 +65,7 @@ INPUT_FILES_BYTES = 4 * MIB
 """Bytes of the input files of one job: each run gets all of them. A larger file has a job of its own."""
 
 _FOLDER_MAKERS = frozenset({"mkdir", "mkdirs", "createDirectory", "createDirectories"})
-_CRASH = Verdict.RUNTIME_ERROR
-_FOLDER_FAILURES = frozenset({Verdict.WRONG_ANSWER, _CRASH})
+_FOLDER_FAILURES = frozenset({Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR})
 """The verdicts that an existing folder explains. A slow program gets no second chance."""
 
 _SOURCE = """import java.nio.file.*;
@@ -136,17 +134,15 @@ class CaseTasks:
         if folders:
             own = omit_files(own, find_clashing(own, folders))
         tasks = self._build_with_files(own, {**supplied, **folders}, uploads)
-        if not folders or not self._may_run_without_folders({**own, **supplied}):
+        # The solution's trials decide which folders exist, so they get exactly those that they ask for.
+        is_trial = any(case.awaits_solution for case in self._assignment.cases)
+        sources = select_sources({**own, **supplied}).values() if folders and not is_trial else ()
+        if not any(_FOLDER_MAKERS & find_identifiers(source) for source in sources):
             yield from tasks
             return
         bare_tasks = self._build_with_files(own, supplied, uploads)
         for task, bare_task in zip(tasks, bare_tasks, strict=True):
             yield attrs.evolve(task, run=partial(run_either_way, task, bare_task))
-
-    def _may_run_without_folders(self, files: Mapping[str, Content]) -> bool:
-        """The solution's trials decide which folders exist, so they get exactly those that they ask for."""
-        is_trial = any(case.awaits_solution for case in self._assignment.cases)
-        return not is_trial and _creates_folders(select_sources(files).values())
 
     def _build_with_files(
         self, own: Mapping[str, Content], supplied: Mapping[str, Content], uploads: Uploads
@@ -164,7 +160,7 @@ class CaseTasks:
                 uses = replace(uses, provided=tuple(sorted(select_sources(given))))
             options = replace(self._choose_options(case), uses=uses)
             runners = self._find_runners(case, options, own, given)
-            omitted = runners | withheld
+            omitted = withheld | runners
             if omitted not in programs:
                 programs[omitted] = Program(omit_files(own, runners) | given, uploads, secret)
             yield self._create_task(batch, options, programs[omitted])
@@ -181,19 +177,19 @@ class CaseTasks:
 
     def _find_runners(
         self, case: Case, options: RunRequest, own: Mapping[str, Content], supplied: Mapping[str, Content]
-    ) -> frozenset[str]:
+    ) -> set[str]:
         if case.call or (case.main_class and not case.is_main_optional):  # `CaseJob` omits what it must
-            return frozenset()
+            return set()
         others = select_sources(supplied).values()
-        return frozenset(
-            find_unstarted_runners(select_sources(own), self._test_classes, others, options.main_class)
-        )
+        return find_unstarted_runners(select_sources(own), self._test_classes, others, options.main_class)
 
     def _choose_options(self, case: Case) -> RunRequest:
         if launch := case.launch:
-            java = self._common.java
-            if launch.assertions:
-                java = merge(JavaAsked(assertions=True), java)
+            java = (
+                merge(JavaAsked(assertions=True), self._common.java)
+                if launch.assertions
+                else self._common.java
+            )
             return replace(
                 self._common, java=java, main_class=launch.main_class, checker=_create_checker(launch)
             )
@@ -210,7 +206,7 @@ class CaseTasks:
 
     def _create_judging_options(self) -> RunRequest:
         assignment = self._assignment
-        settings = self._assignment.settings
+        settings = assignment.settings
         comparison = choose_comparison(settings.compare)
         request = replace(
             self._common,
@@ -252,50 +248,26 @@ class CaseTasks:
 
 def find_hidden_drivers(assignment: Assignment) -> dict[str, str]:
     """Return the names of the sources that only hidden tests start or use, by these tests' main classes."""
-    hidden_mains = set()
-    visible_mains = {assignment.settings.common_main_class}
-    for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
-        if not is_hidden:
-            visible_mains.add(case.main_class)
-        elif case.main_class:
-            hidden_mains.add(case.main_class)
+    cases = list(zip(assignment.cases, list_hidden_cases(assignment), strict=True))
+    hidden_mains = {case.main_class for case, is_hidden in cases if is_hidden and case.main_class}
     if not hidden_mains:
         return {}
     provided = assignment.select(Role.PROVIDED)
-    drivers = _locate_classes(hidden_mains, provided)
+    drivers = {
+        name: source
+        for source in provided
+        for name in hidden_mains
+        if find_class(strip_nested(name), sorted(list_classes([source.text])))
+    }
+    visible_mains = {
+        assignment.settings.common_main_class,
+        *(case.main_class for case, hidden in cases if not hidden),
+    }
     calls = [case.call.text for case in assignment.cases if case.call]
     other_sources = [source.text for source in provided if source not in drivers.values()]
     public_words = collect_words(text.replace("$", " ") for text in (*visible_mains, *calls, *other_sources))
     needed = {*find_given(assignment), *find_reachable(provided, public_words)}
     return {name: source.name for name, source in drivers.items() if source not in needed}
-
-
-def _locate_classes(names: Set[str], sources: Sequence[SourceFile]) -> dict[str, SourceFile]:
-    """Return the source of each class that one of the sources declares."""
-    located = {}
-    for source in sources:
-        declared = sorted(list_classes([source.text]))
-        for name in names:
-            if find_class(strip_nested(name), declared):
-                located[name] = source
-    return located
-
-
-@attrs.frozen
-class _JobProfile:
-    """The properties in which all tests of a job agree.
-
-    Attributes:
-        has_secret_file: a program can read its job's files, so hidden calls, inputs and data are kept apart.
-    """
-
-    launch: Launch | None
-    main_class: str
-    is_main_optional: bool
-    is_call: bool
-    has_secret_file: bool
-    is_compared: bool
-    output_paths: tuple[str, ...]
 
 
 def _divide(assignment: Assignment) -> list[list[Case]]:
@@ -305,15 +277,11 @@ def _divide(assignment: Assignment) -> list[list[Case]]:
     batches: list[list[Case]] = []
     previous_profile = None
     for case, is_hidden in zip(assignment.cases, list_hidden_cases(assignment), strict=True):
-        profile = _JobProfile(
-            launch=case.launch,
-            main_class=case.main_class,
-            is_main_optional=case.is_main_optional,
-            is_call=case.call is not None,
-            has_secret_file=is_hidden and bool(case.call or case.input_path or has_hidden_data),
-            is_compared=are_all_plain or case.expected is not None,
-            output_paths=tuple(file.path for file in case.output_files),
-        )
+        # A program can read its job's files, so hidden calls, inputs and data are kept apart.
+        has_secret_file = is_hidden and bool(case.call or case.input_path or has_hidden_data)
+        is_compared = are_all_plain or case.expected is not None
+        start = (case.launch, case.main_class, case.is_main_optional, case.call is not None)
+        profile = (start, has_secret_file, is_compared, [file.path for file in case.output_files])
         if profile == previous_profile and _fits(batches[-1], case):
             batches[-1].append(case)
         else:
@@ -336,64 +304,41 @@ def _fits(batch: Sequence[Case], case: Case) -> bool:
     return sum(input_sizes.values()) + len(case.stdin) <= INPUT_FILES_BYTES
 
 
-# Runs the input/output tests of a program that may create the folders of its output files itself.
-#
-# `Files.createDirectory` throws, and `mkdir` returns false, if the folder exists. A source does not show
-# which folder it creates, so a program that fails with the assignment's empty folders also runs without them.
-
-
-def _creates_folders(sources: Iterable[str]) -> bool:
-    """Whether the code of a source names a method that creates folders."""
-    return any(_FOLDER_MAKERS & find_identifiers(source) for source in sources)
-
-
 def run_either_way(with_folders: Task, without_folders: Task) -> Rounds[ProgramOutcome]:
-    """Return the result with more passed tests; among equals, that with fewer crashes, for its feedback."""
+    """Run a program that may create its output folders itself, and return its better result.
+
+    `Files.createDirectory` throws, and `mkdir` returns false, if the folder exists. A source does not show
+    which folder it creates, so a program that fails with the assignment's folders also runs without them.
+    """
     first = yield from run_task(with_folders)
-    has_failed = any(run.verdict in _FOLDER_FAILURES for run in first.runs)
-    if not has_failed or _is_inconclusive(first):
+    if _is_inconclusive(first) or _FOLDER_FAILURES.isdisjoint(run.verdict for run in first.runs):
         return first
     second = yield from run_task(without_folders)
-    if _is_inconclusive(second):  # it might have passed, so the first result is no grade yet
-        return second
-    further_passes = _count(second, PASSED) - _count(first, PASSED)
-    if further_passes:
-        return second if further_passes > 0 else first
-    return second if _count(second, {_CRASH}) < _count(first, {_CRASH}) else first
+    # An inconclusive run might have passed, so the first result is no grade yet.
+    return second if _is_inconclusive(second) else max(first, second, key=_rate)
+
+
+def _rate(result: ProgramOutcome) -> tuple[int, int]:
+    """Prefer more passed tests; among equals, fewer crashes, for their feedback."""
+    verdicts = [run.verdict for run in result.runs]
+    return sum(each in PASSED for each in verdicts), -verdicts.count(Verdict.RUNTIME_ERROR)
 
 
 def _is_inconclusive(result: ProgramOutcome) -> bool:
     return result.verdict in INCONCLUSIVE or any(run.verdict in INCONCLUSIVE for run in result.runs)
 
 
-def _count(result: ProgramOutcome, verdicts: Container[Verdict]) -> int:
-    return sum(1 for run in result.runs if run.verdict in verdicts)
-
-
-# The checker for the comparisons of a `Launch`.
-#
-# The checker runs in a sandbox, where the time limit bounds a regular expression that backtracks.
-
-
-@attrs.frozen
-class _Rule:
-    """A comparison: the Java condition for a pass, and the wording and variable of a failure's message."""
-
-    condition: str
-    wording: str = ""
-    shown: str = "output"
-
-
 _RULES = {
-    "identical": _Rule("Arrays.equals(printed, answer)", shown="whole"),
-    "exact": _Rule("output.equals(expected)"),
-    "contains": _Rule("output.contains(expected)", wording="output that contains "),
-    "regex": _Rule("Pattern.compile(expected).matcher(output).find()", wording="output that matches "),
+    "identical": ("Arrays.equals(printed, answer)", "", "whole"),
+    "exact": ("output.equals(expected)", "", "output"),
+    "contains": ("output.contains(expected)", "output that contains ", "output"),
+    "regex": ("Pattern.compile(expected).matcher(output).find()", "output that matches ", "output"),
 }
+"""For each comparison: the Java condition for a pass, and the wording and variable of a failure's message."""
 
 
 def _create_checker(launch: Launch) -> HelperAsked:
-    """Return the checker that judges the program's output."""
-    fields = attrs.asdict(_RULES[launch.comparison])
+    """Return a checker, in whose sandbox the time limit bounds a regular expression that backtracks."""
+    fields = dict(zip(("condition", "wording", "shown"), _RULES[launch.comparison], strict=True))
     fields["lower_case"] = "true" if launch.lower_case else "false"
     return HelperAsked(files={"OutputChecker.java": _SOURCE % fields})

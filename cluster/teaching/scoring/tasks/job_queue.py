@@ -155,10 +155,8 @@ class _Program:
     @property
     def has_timed_out(self) -> bool:
         """Whether a protected test reached a time limit in an unfinished job, which explains its end."""
-        for result in self.earlier:
-            if any(test.name and test.verdict == Verdict.TIME_LIMIT for test in result.unit_tests):
-                return True
-        return False
+        tests = (test for result in self.earlier for test in result.unit_tests)
+        return any(test.name and test.verdict == Verdict.TIME_LIMIT for test in tests)
 
     def body(self, label: str, round_: str) -> bytes:
         """Encode it, with its `Idempotency-Key`."""
@@ -221,9 +219,7 @@ class JobQueue:
     def _exceeds(self, remaining: int) -> bool:
         programs = (*self._waiting, *self._in_flight, *self._slow)
         exempt = min(len(self._slow), SLOW_MAX) if remaining else 0
-        return (
-            len(programs) - exempt > remaining or sum(program.size for program in programs) > IN_FLIGHT_BYTES
-        )
+        return len(programs) - exempt > remaining or sum(each.size for each in programs) > IN_FLIGHT_BYTES
 
     def delete_uploads(self) -> Steps:
         """Delete the files that this queue uploaded, unless another job still needs them."""
@@ -350,19 +346,17 @@ class JobQueue:
 
     def _post(self, bodies: Sequence[bytes]) -> Generator[Step, Any, Sequence[Accepted]]:
         """Send programs together; if they are refused together, one by one."""
-        whole = b"[" + b",".join(bodies) + b"]"
-        call = Send("POST", "/v1/jobs", tuple[Accepted, ...], whole)
+        call = Send("POST", "/v1/jobs", tuple[Accepted, ...], b"[" + b",".join(bodies) + b"]")
         try:
-            results: Sequence[Accepted] = yield from _send_with_retry(call)
+            return (yield from _send_with_retry(call))
         except Rejected as error:
             if error.status not in _PROGRAM_ERRORS:
                 raise
             if len(bodies) == 1:
                 return [Accepted(problem=JobFailure(error.detail, error.status))]
-            results = []
-            for body in bodies:
-                single = yield from self._post([body])
-                results = [*results, *single]
+        results: list[Accepted] = []
+        for body in bodies:
+            results += yield from self._post([body])
         return results
 
     def _handle_rejection(self, program: _Program, problem: JobFailure, *, is_final: bool = False) -> Steps:
@@ -377,7 +371,9 @@ class JobQueue:
             self._uploaded -= program.task.uploads.keys()
             self._waiting.append(program)
         else:
-            refusal = ProgramOutcome(Verdict.REFUSED, problem.detail, is_too_large=_is_about_size(problem))
+            # An error about one file has a longer path than one about the size of all.
+            is_large = problem.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE or problem.path in _FILE_FIELDS
+            refusal = ProgramOutcome(Verdict.REFUSED, problem.detail, is_too_large=is_large)
             yield from self._handle_result(program, refusal)
 
     def _upload(self, task: Task) -> Steps:
@@ -408,10 +404,7 @@ class JobQueue:
         except Rejected as error:
             if error.status != HTTPStatus.NOT_FOUND:
                 raise
-            yield from self._handle_failure(
-                program, JobFailure("the gateway does not know this job any more")
-            )
-            return
+            job = Job(program.job, "", problem=JobFailure("the gateway does not know this job any more"))
         if job.result is not None:
             yield from self._handle_end(program, job.result)
         elif job.problem is not None:
@@ -452,17 +445,8 @@ class JobQueue:
         yield from self._advance(program.owner)
 
 
-def _is_about_size(problem: JobFailure) -> bool:
-    """Whether the request is too large, or its files together: an error about one file has a longer path."""
-    return problem.status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE or problem.path in _FILE_FIELDS
-
-
 def _check_assignment(program: _Program, problem: JobFailure) -> None:
-    """End the grading if the gateway would reject every submission as it did this program.
-
-    Raises:
-        ConfigError: the reason is the assignment.
-    """
+    """Raise `ConfigError` if the gateway would reject every submission as it did this program."""
     if program.tries == 0 and problem.path.startswith("$.jars"):
         return  # the upload may have expired, and the retry repeats it
     if problem.path.startswith(_ASSIGNMENT_FIELDS) and not program.task.is_optional:
@@ -474,10 +458,7 @@ def _retry_requests(steps: Generator[Send[Any] | Work, Any, T]) -> Generator[Ste
     loop = StepLoop(steps)
     for step in loop:
         with loop.catch_error():
-            if isinstance(step, Send):
-                loop.result = yield from _send_with_retry(step)
-            else:
-                loop.result = yield step
+            loop.result = (yield from _send_with_retry(step)) if isinstance(step, Send) else (yield step)
     return loop.value
 
 

@@ -6,11 +6,10 @@ the rubric and the grades know nothing of modules.
 
 from __future__ import annotations
 
-import copy
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import chain
-from typing import TypeVar
+from typing import Self, TypeVar
 
 import attrs
 import msgspec
@@ -43,10 +42,6 @@ class _Module:
     foreign_tests: frozenset[str]
     requests: Requests
 
-    def configure(self, policy: Policy, visible: VisiblePart | None = None) -> _Module:
-        """Return the module with this policy and this visible part."""
-        return attrs.evolve(self, requests=self.requests.configure(policy, visible))
-
     def build_tasks(self, contents: Contents) -> SubmissionTasks:
         """Return the module's tasks. If it has only provided classes, the other modules are the program."""
         with suppress(JobError):
@@ -63,10 +58,8 @@ class ModuleRequests(Requests):
 
     def __init__(self, assignment: Assignment, environment: Environment) -> None:
         super().__init__(assignment, environment)
-        self._modules: list[_Module] = []
-        if assignment.modules:
-            tested = {source.module for source in assignment.select(Role.TEST)}
-            self._modules = [_create_module(assignment, environment, name) for name in sorted(tested)]
+        tested = {source.module for source in assignment.select(Role.TEST)} if assignment.modules else ()
+        self._modules = [_create_module(assignment, environment, name) for name in sorted(tested)]
 
     @property
     def module_words(self) -> dict[str, set[str]]:
@@ -74,12 +67,12 @@ class ModuleRequests(Requests):
         untested = {name: set[str]() for name in self._assignment.modules}
         return untested | {module.name: module.requests.tested_names for module in self._modules}
 
-    def configure(self, policy: Policy, visible: VisiblePart | None = None) -> ModuleRequests:
+    def configure(self, policy: Policy, visible: VisiblePart | None = None) -> Self:
         """Return a builder with this policy for all modules."""
-        other = copy.copy(self)
-        other._policy = policy
-        other._visible = visible
-        other._modules = [module.configure(policy) for module in self._modules]
+        other = super().configure(policy, visible)
+        other._modules = [
+            attrs.evolve(each, requests=each.requests.configure(policy)) for each in self._modules
+        ]
         return other
 
     def for_submissions(self, rubric: Rubric) -> ModuleRequests:
@@ -88,10 +81,9 @@ class ModuleRequests(Requests):
             return self.configure(rubric.policy)
         visible = find_visible_part(self._assignment, rubric.items)
         other = self.configure(rubric.policy, visible)
-        other._modules = []
-        for module in self._modules:
-            visible_in_module = _narrow_visible_part(module, rubric.items, visible)
-            other._modules.append(module.configure(rubric.policy, visible_in_module))
+        for at, module in enumerate(other._modules):
+            part = _narrow_visible_part(module, rubric.items, visible)
+            other._modules[at] = attrs.evolve(module, requests=module.requests.configure(rubric.policy, part))
         return other
 
     def build_tasks(self, contents: Contents) -> SubmissionTasks:
@@ -99,13 +91,10 @@ class ModuleRequests(Requests):
         if not self._modules:
             return super().build_tasks(contents)
         by_module = [module.build_tasks(contents) for module in self._modules]
-        cases: Sequence[Task] = ()
-        if self._assignment.cases:
-            cases = super().build_tasks(contents).cases
         return SubmissionTasks(
-            unit_tests=_concatenate(tasks.unit_tests for tasks in by_module),
-            visible_tests=_concatenate(tasks.visible_tests for tasks in by_module),
-            cases=cases,
+            unit_tests=[task for tasks in by_module for task in tasks.unit_tests],
+            visible_tests=[task for tasks in by_module for task in tasks.visible_tests],
+            cases=super().build_tasks(contents).cases if self._assignment.cases else (),
             notes=_unite(tasks.notes for tasks in by_module),
         )
 
@@ -117,11 +106,8 @@ class ModuleRequests(Requests):
         by_kind: dict[TaskKind, list[ProgramOutcome]] = {kind: [] for kind in TaskKind}
         for task, result in zip(tasks, results, strict=True):
             by_kind[task.kind].append(result)
-        merged = []
-        for kind in (TaskKind.ALL_UNIT_TESTS, TaskKind.VISIBLE_UNIT_TESTS):
-            if by_kind[kind]:
-                merged.append(_merge(self._modules, by_kind[kind]))
-        return merged + by_kind[TaskKind.OTHER]
+        cases = by_kind.pop(TaskKind.OTHER)
+        return [*(_merge(self._modules, each) for each in by_kind.values() if each), *cases]
 
 
 def _create_module(assignment: Assignment, environment: Environment, name: str) -> _Module:
@@ -149,7 +135,7 @@ def _select_sources(assignment: Assignment, module: str) -> tuple[SourceFile, ..
 def _select_data(assignment: Assignment, module: str) -> tuple[DataFile, ...]:
     """Return a module's data, and at the remaining paths the others' resources and the top-level data."""
     data = [file for file in assignment.data if file.module == module]
-    taken = set(_concatenate(file.paths for file in data))
+    taken = {path for file in data for path in file.paths}
     for file in assignment.data:
         is_shared = file.replaceable or file.module not in assignment.modules
         if is_shared and file.path not in taken:
@@ -165,19 +151,13 @@ def _narrow_visible_part(module: _Module, items: Sequence[Item], whole: VisibleP
     own_items = [item for item in items if item.unit and strip_nested(item.unit.test_class) in classes]
     own = find_visible_part(module.assignment, own_items)
     other_helpers = [helper for helper in whole.helpers if helper not in own.helpers]
-    return VisiblePart(
-        tests=own.tests,
-        helpers=[*own.helpers, *other_helpers],
-        data=own.data | whole.data,
-        withheld=whole.withheld,
-    )
+    return VisiblePart(own.tests, [*own.helpers, *other_helpers], own.data | whole.data, whole.withheld)
 
 
 def _merge(modules: Sequence[_Module], results: Sequence[ProgramOutcome]) -> ProgramOutcome:
     """Return the results of all modules as one."""
-    tests = []
-    for module, result in zip(modules, results, strict=True):
-        tests += [test for test in result.unit_tests if module.owns(test.test_class)]
+    pairs = zip(modules, results, strict=True)
+    tests = [test for module, result in pairs for test in result.unit_tests if module.owns(test.test_class)]
     analyzed = [result.unverified for result in results if result.unverified is not None]
     return msgspec.structs.replace(
         _choose_decisive_result(results),
@@ -185,9 +165,9 @@ def _merge(modules: Sequence[_Module], results: Sequence[ProgramOutcome]) -> Pro
         unit_tests=tuple(tests),
         left_out=_unite(result.left_out for result in results),
         opened_files=_unite(result.opened_files for result in results),
-        hint=_choose_hint(result.hint for result in results),
-        library_hint=_choose_hint(result.library_hint for result in results),
-        hints=_concatenate(result.hints for result in results),
+        hint=max(result.hint for result in results),  # feedback has room for one, whatever the modules' order
+        library_hint=max(result.library_hint for result in results),
+        hints=tuple(hint for result in results for hint in result.hints),
         unverified=_unite(analyzed) if analyzed else None,
         namesakes=_unite(result.namesakes for result in results),
         doubtful=_unite(result.doubtful for result in results),
@@ -202,36 +182,16 @@ def _choose_decisive_result(results: Sequence[ProgramOutcome]) -> ProgramOutcome
     A fault of the cluster comes before a failure. Tests without a result inherit that verdict, and must stay
     ungraded instead of failing.
     """
-    for result in results:
-        if result.verdict in INCONCLUSIVE:
-            return result
-    for result in results:
-        if result.verdict != Verdict.OK:
-            return result
-    return results[0]
-
-
-def _choose_hint(hints: Iterable[str]) -> str:
-    """Return one of the modules' hints, as feedback has room for only one; empty if all are empty.
-
-    Any would do. The last in the alphabet does not depend on the order of the modules.
-    """
-    return max(hints)
+    return max(results, key=lambda result: (result.verdict in INCONCLUSIVE, result.verdict != Verdict.OK))
 
 
 def _merge_compilations(compilations: Sequence[Compilation]) -> Compilation:
     """Return each message once, although several modules compile a shared source."""
-    messages = []
-    for compilation in compilations:
-        messages.append([message for _file, message in split_messages(compilation.text)])
+    messages = ([message for _file, message in split_messages(each.text)] for each in compilations)
     diagnostics = _unite(compilation.diagnostics for compilation in compilations)
     return Compilation("".join(_unite(messages)), diagnostics)
 
 
-def _concatenate(groups: Iterable[Iterable[T]]) -> tuple[T, ...]:
-    return tuple(chain.from_iterable(groups))
-
-
 def _unite(groups: Iterable[Iterable[T]]) -> tuple[T, ...]:
     """Concatenate the groups without duplicates."""
-    return tuple(dict.fromkeys(_concatenate(groups)))
+    return tuple(dict.fromkeys(chain.from_iterable(groups)))

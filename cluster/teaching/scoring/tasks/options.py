@@ -38,11 +38,7 @@ def add_unit_options(options: RunRequest, environment: Environment) -> RunReques
     merged = merge(JavaAsked(**java), options.java)
     if options.java.properties:
         merged = replace(merged, properties={**java.get("properties", {}), **options.java.properties})
-    return replace(
-        options,
-        java=merged,
-        limits=merge(LimitsAsked(**environment.unit.limits), options.limits),
-    )
+    return replace(options, java=merged, limits=merge(LimitsAsked(**environment.unit.limits), options.limits))
 
 
 def choose_display(settings: Settings) -> Display | UnsetType:

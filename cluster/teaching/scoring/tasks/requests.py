@@ -9,6 +9,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from posixpath import basename
+from typing import Self
 
 import attrs
 import msgspec
@@ -121,9 +122,11 @@ class Requests:
         self._secret_in_units = self._secret_paths | _select_paths(assignment, ONLY_HIDDEN_CASES)
         # Without `secret_files`, a worker keeps the files that the tests read from the program.
         self._overrules_worker = bool(assignment.data and sort_test_texts(assignment.tests.values()).read)
-        self.fixed_data = _find_fixed_data(assignment)
-        self._common = build_options(assignment, environment, self._uploads)
-        self._common = replace(self._common, uses=choose_uses(assignment))
+        fixed = (file for file in assignment.data if not assignment.can_replace(file))
+        self.fixed_data = {path: file.content for file in fixed for path in file.paths}
+        self._common = replace(
+            build_options(assignment, environment, self._uploads), uses=choose_uses(assignment)
+        )
         self._unit_common = self._build_unit_options()
         self._cases = CaseTasks(assignment, environment, self._common, self._uploads, self._test_classes)
 
@@ -132,7 +135,7 @@ class Requests:
         """The names by which the tests may refer to a submission's classes."""
         return self._policy.select_public(self._test_words)
 
-    def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Requests:
+    def configure(self, policy: protection.Policy, visible: VisiblePart | None = None) -> Self:
         """Return a builder with this policy, which also runs the visible part alone if there is one."""
         other = copy.copy(self)
         other._policy = policy
@@ -158,9 +161,8 @@ class Requests:
         assignment = self._assignment
         own = self._select_own_files(contents)
         uploads = dict(self._uploads)
-        files: dict[str, Content] = {
-            assignment.source_root + name: text for name, text in own.sources.items()
-        }
+        root = assignment.source_root
+        files: dict[str, Content] = {root + name: text for name, text in own.sources.items()}
         files |= encode_files(own.data, uploads)
         supplied = self._select_supplied_files(own.sources, files)
         runners = self._find_runners(own.sources)
@@ -171,12 +173,10 @@ class Requests:
         visible_tests = []
         if assignment.tests:
             copies = self._find_copies(own.sources)
-            program = omit_files(files, {assignment.source_root + name for name in copies})
+            program = omit_files(files, {root + name for name in copies})
             tests = self._select_supplied_files(omit_files(own.sources, copies), program)
             tests |= {**jdk_stubs, **jar_stubs, **self._unit_tests}
-            unit_tests.append(
-                self._build_unit_task(TaskKind.ALL_UNIT_TESTS, program, tests, runners, uploads)
-            )
+            unit_tests = [self._build_unit_task(TaskKind.ALL_UNIT_TESTS, program, tests, runners, uploads)]
             if self._visible:
                 tests = self._visible.select_files(tests, own.sources.values())
                 task = self._build_unit_task(TaskKind.VISIBLE_UNIT_TESTS, program, tests, runners, uploads)
@@ -212,8 +212,7 @@ class Requests:
                 own.data[name] = content
             elif content != self.fixed_data[name]:
                 own.replaced.append(name)
-        supplied_paths = (path for file in self._assignment.data for path in file.paths)
-        own.clashing = find_clashing(own.data, supplied_paths)
+        own.clashing = find_clashing(own.data, self._assignment.data_paths)
         own.data = omit_files(own.data, own.clashing)
         return own
 
@@ -236,9 +235,8 @@ class Requests:
         if own_tests:
             identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
             if used := find_used(own_tests, identifiers):
-                own.notes.append(
-                    f"{abbreviate(used)} ignored as a test: move what other classes need out of it"
-                )
+                remedy = "move what other classes need out of it"
+                own.notes.append(f"{abbreviate(used)} ignored as a test: {remedy}")
         return own
 
     def _describe_own_files(self, own: _OwnFiles, runners: Collection[str]) -> Iterator[str]:
@@ -282,21 +280,16 @@ class Requests:
         return not is_tool and name not in self._assignment.jars
 
     def _is_students_test(self, name: str, text: str) -> bool:
-        """Whether a source is a copy of the teacher's tests, or a test that the student wrote."""
+        """Whether a source is a copy of the teacher's tests, or a student's test that those do not need."""
         if name in self._unit_tests:
             return True
         declarations = read_declarations(text)
-        if not declarations.imports_junit:
-            return False
-        if not self.tested_names.isdisjoint(declarations.types):  # the teacher's tests need it
+        if not declarations.imports_junit or not self.tested_names.isdisjoint(declarations.types):
             return False
         # Students who are asked for tests also write helpers, for which protected tests would refuse them.
-        if self._assignment.faulty:
+        if self._assignment.faulty or declares_tests(text):
             return True
-        return declares_tests(text) or self._runs_protected_tests(text)
-
-    def _runs_protected_tests(self, text: str) -> bool:
-        """Whether a source names a test class, as a suite does. Sending it would stop all tests."""
+        # A source that names a test class, as a suite does, would stop all protected tests.
         return self._policy.is_protected and not self._test_classes.isdisjoint(find_identifiers(text))
 
     def _select_supplied_files(
@@ -304,8 +297,7 @@ class Requests:
     ) -> dict[str, Content]:
         """Return the assignment's sources and data for a submission that has these sources and files."""
         supplied: dict[str, Content] = dict(self._provided)
-        for source in self._select_fallback(sources):
-            supplied[source.name] = source.text
+        supplied |= {source.name: source.text for source in self._select_fallback(sources)}
         aliases: dict[str, Content] = {}
         for file, content in self._data:
             if files.keys().isdisjoint(file.paths):
@@ -319,10 +311,8 @@ class Requests:
         """Return the fallback sources that are needed, and that the submission does not replace."""
         declared = collect_types(sources.values())
         locked = {source.path for source in self._assignment.locked}
-        candidates = []
-        for source in self._assignment.select(Role.FALLBACK):
-            if source.path in locked or source.types.isdisjoint(declared):
-                candidates.append(source)
+        fallback = self._assignment.select(Role.FALLBACK)
+        candidates = [each for each in fallback if each.path in locked or each.types.isdisjoint(declared)]
         if not candidates:
             return []
         return find_reachable(candidates, self._test_words | collect_words(sources.values()))
@@ -333,8 +323,9 @@ class Requests:
         # An omitted path is not read-only, so under protection a submission's size must not decide this.
         expected_count = self._count_usual_files() if self._policy.is_strict else file_count + len(aliases)
         if expected_count > limit:
-            unnamed = {path for path in aliases if _get_top_folder(path) not in self._test_words}
-            aliases = omit_files(aliases, unnamed)
+            aliases = {
+                path: each for path, each in aliases.items() if path.partition("/")[0] in self._test_words
+            }
         if file_count + len(aliases) > limit:
             raise JobError(
                 f"the submission and the assignment have {file_count + len(aliases)} files, and the gateway "
@@ -370,7 +361,9 @@ class Requests:
     ) -> Task:
         unit = self._environment.unit
         # The worker guards only the tests' files, so the writable ones go with the program.
-        guarded = omit_files(tests, self._find_writable_paths())
+        data = self._assignment.data if self._policy.writable else ()
+        paths = {path for file in data for path in file.paths if self._policy.is_writable(file, path)}
+        guarded = omit_files(tests, paths)
         writable = omit_files(tests, guarded)
         secret = tuple(sorted(self._secret_in_units.intersection(guarded)))
         unit_tests = UnitTestsAsked(
@@ -383,13 +376,6 @@ class Requests:
             self._unit_common, files=files | writable, unit_tests=self._policy.apply(unit_tests)
         )
         return Task(request, hash_unit_tests(self._environment, request), uploads)
-
-    def _find_writable_paths(self) -> set[str]:
-        paths: set[str] = set()
-        if self._policy.writable:
-            for file in self._assignment.data:
-                paths.update(path for path in file.paths if self._policy.is_writable(file, path))
-        return paths
 
     def _build_case_tasks(
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
@@ -419,30 +405,13 @@ class Requests:
 
 def _fingerprint_classes(sources: Iterable[SourceFile]) -> dict[str, str]:
     """Return the fingerprint of each class's source, by the class's qualified name."""
-    fingerprints = {}
-    for source in sources:
-        for name in read_declarations(source.text).names():
-            fingerprints[name] = fingerprint(source.text)
-    return fingerprints
-
-
-def _find_fixed_data(assignment: Assignment) -> dict[str, bytes]:
-    """Return the data that no submission can replace, by each of its paths."""
-    fixed: dict[str, bytes] = {}
-    for file in assignment.data:
-        if not assignment.can_replace(file):
-            fixed |= dict.fromkeys(file.paths, file.content)
-    return fixed
+    return {name: fingerprint(each.text) for each in sources for name in read_declarations(each.text).names()}
 
 
 def _select_paths(assignment: Assignment, *reasons: str) -> set[str]:
     """Return all paths of the data files whose role has one of these reasons."""
     selected = {file.path for file in assignment.other_files if file.reason in reasons}
     return {path for file in assignment.data if file.project_path in selected for path in file.paths}
-
-
-def _get_top_folder(path: str) -> str:
-    return path.partition("/")[0]
 
 
 def _supply_graded_test(assignment: Assignment) -> dict[str, str]:

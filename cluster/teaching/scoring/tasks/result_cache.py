@@ -8,7 +8,6 @@ import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Protocol
 
 import msgspec
 
@@ -32,27 +31,12 @@ CREATE TABLE IF NOT EXISTS answers (key TEXT PRIMARY KEY, answer BLOB NOT NULL, 
 """The transaction ends with the first round, as each commit waits for the disk."""
 
 
-class Kept(Protocol):
-    """Results of earlier gradings.
+class InMemory:
+    """Results by the hashes of their requests. They last as long as the process.
 
     Attributes:
         round: a name for a grading until it is finished: with it one that was interrupted finds its jobs.
     """
-
-    round: str
-
-    def finish(self) -> None:
-        """Begin another round."""
-
-    def get(self, key: str) -> ProgramOutcome | None:
-        """Return the result of a request, by its hash."""
-
-    def put(self, key: str, result: ProgramOutcome) -> None:
-        """Store a result."""
-
-
-class InMemory:
-    """Results that last as long as the process."""
 
     def __init__(self) -> None:
         self._cached: dict[str, ProgramOutcome] = {}
@@ -63,24 +47,14 @@ class InMemory:
         self.round = secrets.token_hex(16)
 
     def get(self, key: str) -> ProgramOutcome | None:
-        """Return the result of a request, by its hash."""
         return self._cached.get(key)
 
     def put(self, key: str, result: ProgramOutcome) -> None:
-        """Store a result."""
         self._cached[key] = result
 
 
 class Store:
-    """A file of results by the hashes of their requests; it satisfies `Kept`.
-
-    Args:
-        path: the file, which is made if it is not there.
-        again: clear the cache, so that everything runs again.
-
-    Attributes:
-        round: see `Kept`.
-    """
+    """Like `InMemory`, in a file that is made if it is missing. With `again`, it starts empty."""
 
     def __init__(self, path: Path, *, again: bool = False) -> None:
         self._path = path
@@ -100,17 +74,12 @@ class Store:
             self._database.commit()
 
     def get(self, key: str) -> ProgramOutcome | None:
-        """Return the cached result of a request, by its hash."""
         with self._translate_errors():
             row = self._database.execute("SELECT answer FROM answers WHERE key = ?", (key,)).fetchone()
             self._database.execute("UPDATE answers SET used = ? WHERE key = ?", (self._grading_number, key))
-            if row is None:
-                return None
-            (compressed,) = row
-            return msgspec.json.decode(zlib.decompress(compressed), type=ProgramOutcome)
+            return msgspec.json.decode(zlib.decompress(row[0]), type=ProgramOutcome) if row else None
 
     def put(self, key: str, result: ProgramOutcome) -> None:
-        """Cache a result."""
         self._put_count += 1
         data = zlib.compress(msgspec.json.encode(result))
         with self._translate_errors():
@@ -150,3 +119,7 @@ class Store:
                 folder = self._path.parent
                 message = f"another `javacluster grade` writes to {folder}: wait for it, or use `--results`"
             raise StorageError(message) from error
+
+
+Kept = InMemory | Store
+"""Results of earlier gradings."""

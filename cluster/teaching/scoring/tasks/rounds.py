@@ -24,9 +24,8 @@ class Unfinished(Unavailable):
 
     def __init__(self, problem: str, result: ProgramOutcome) -> None:
         is_damaged = result.host_fault == HostFault.DAMAGED  # its message has the operator's remedy
-        super().__init__(
-            problem if is_damaged else f"{problem}: repeat the command, or raise `limits` in {FILE}"
-        )
+        remedy = "" if is_damaged else f": repeat the command, or raise `limits` in {FILE}"
+        super().__init__(problem + remedy)
         self.problem = problem
 
 
@@ -72,6 +71,5 @@ def gather(computations: Sequence[Rounds[T]]) -> Rounds[list[T]]:
                 values[number] = end.value
         if not wanted:
             return [values[number] for number in range(len(computations))]
-        all_results = yield list(chain.from_iterable(wanted.values()))
-        unassigned = iter(all_results)
+        unassigned = iter((yield list(chain.from_iterable(wanted.values()))))
         received = {number: list(islice(unassigned, len(tasks))) for number, tasks in wanted.items()}

@@ -17,21 +17,16 @@ def find_runners(own: Mapping[str, str], test_classes: Set[str], used: Set[str])
     candidates = _select_candidates(own, test_classes)
     if not candidates or len(candidates) == len(own):  # a request needs a program
         return set()
-    reached = find_used(own, used, any_package=True)
-    return candidates.difference(reached)
+    return candidates.difference(find_used(own, used, any_package=True))
 
 
 def find_unstarted_runners(
     own: Mapping[str, str], test_classes: Set[str], supplied: Iterable[str], main_class: str
 ) -> set[str]:
     """Return the runners that input/output tests neither start nor use. `main_class` may be empty."""
-    if not test_classes:
+    if not (test_classes and (candidates := _select_candidates(own, test_classes))):
         return set()
-    candidates = _select_candidates(own, test_classes)
-    if not candidates:
-        return set()
-    others = list(supplied)
-    others += [text for name, text in own.items() if name not in candidates]
+    others = [*supplied, *(text for name, text in own.items() if name not in candidates)]
     if not main_class and not any(map(has_entry_point, others)):  # the tests can only start a candidate
         return set()
     started = get_top_level_name(main_class or "Main")

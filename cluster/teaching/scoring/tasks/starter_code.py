@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
+from typing import NamedTuple
 
-import attrs
 from msgspec.structs import replace
 
 from cluster.source.declarations import read_declarations
@@ -20,8 +20,7 @@ _LINES_MAX = 65_535
 """A class file has no number for a later line, so a use there seems to be elsewhere."""
 
 
-@attrs.frozen
-class _Member:
+class _Member(NamedTuple):
     """A member of a top-level class, or the class's head, with the offsets of its first and last token."""
 
     tokens: tuple[str, ...]
@@ -44,7 +43,7 @@ class StarterCode:
         the student's.
         """
         unchanged: set[SourceLine] = set()
-        for name in _collect_files(reasons) & sources.keys():
+        for name in {place.file for reason in reasons for place in reason.places} & sources.keys():
             unchanged.update(SourceLine(name, line) for line in self._list_unchanged_lines(sources[name]))
         marked = []
         for reason in reasons:
@@ -66,24 +65,14 @@ class StarterCode:
         line_ends = [found.end() for found in _LINE_END.finditer(text)]
         if not originals or len(line_ends) >= _LINES_MAX:
             return set()
-        given: set[tuple[str, ...]] = set()
-        for original in originals:
-            given.update(member.tokens for member in _split_members(original))
+        given = {member.tokens for original in originals for member in _split_members(original)}
         unchanged: set[int] = set()
         changed: set[int] = set()
         for member in _split_members(text):
             first_line = bisect_right(line_ends, member.first_offset) + 1
             last_line = bisect_right(line_ends, member.last_offset) + 1
-            lines = range(first_line, last_line + 1)
-            if member.tokens in given:
-                unchanged.update(lines)
-            else:
-                changed.update(lines)
+            (unchanged if member.tokens in given else changed).update(range(first_line, last_line + 1))
         return unchanged - changed
-
-
-def _collect_files(reasons: Sequence[Reason]) -> set[str]:
-    return {place.file for reason in reasons for place in reason.places}
 
 
 def _split_members(text: str) -> Iterator[_Member]:
@@ -91,10 +80,7 @@ def _split_members(text: str) -> Iterator[_Member]:
     start = 0
     depth = 0
     for end, token in enumerate(tokens, start=1):
-        if token.text == "{":
-            depth += 1
-        elif token.text == "}":
-            depth -= 1
+        depth += (token.text == "{") - (token.text == "}")
         ends_member = depth <= 1 and token.text in {"{", "}", ";"}
         if ends_member or end == len(tokens):
             texts = tuple(part.text for part in tokens[start:end])

@@ -43,9 +43,7 @@ def look_up_result(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> P
         if task.request.stop and run.verdict not in PASSED:
             break
     shared = kept.get(task.uses_key) if task.request.uses else None
-    if missing:
-        return missing
-    return _fill_runs(task, shared or ProgramOutcome(Verdict.OK), runs)
+    return missing or _fill_runs(task, shared or ProgramOutcome(Verdict.OK), runs)
 
 
 def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept: Kept) -> ProgramOutcome:
@@ -54,7 +52,9 @@ def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept
         result = task.review(wanted, result)
     result = truncate(result, keeps_output=task.keeps_output)
     fresh = dict(zip(wanted, result.runs, strict=False))
-    if not result.runs and _is_conclusive(result):
+    if not result.runs and INCONCLUSIVE.isdisjoint(
+        [result.verdict, *(test.verdict for test in result.unit_tests)]
+    ):
         kept.put(task.key, result)
     if result.runs and result.uses:
         kept.put(task.uses_key, ProgramOutcome(Verdict.OK, uses=result.uses))
@@ -63,32 +63,16 @@ def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept
             kept.put(task.keys[number], ProgramOutcome(run.verdict, runs=(run,)))
     if not task.tests:
         return result
-    return _add_cached_runs(task, result, fresh, kept)
-
-
-def _is_conclusive(result: ProgramOutcome) -> bool:
-    if result.verdict in INCONCLUSIVE:
-        return False
-    return all(test.verdict not in INCONCLUSIVE for test in result.unit_tests)
+    known = look_up_result(task, kept, fresh)
+    if isinstance(known, ProgramOutcome):
+        return replace(known, compilation=result.compilation)
+    cached = {number: run for number, key in enumerate(task.keys) if (run := _look_up_run(kept, key))}
+    return _fill_runs(task, result, cached | fresh)
 
 
 def _look_up_run(kept: Kept, key: str) -> CaseResult | None:
     entry = kept.get(key)
     return None if entry is None else entry.runs[0]
-
-
-def _add_cached_runs(
-    task: Task, result: ProgramOutcome, fresh: Mapping[int, CaseResult], kept: Kept
-) -> ProgramOutcome:
-    known = look_up_result(task, kept, fresh)
-    if isinstance(known, ProgramOutcome):
-        return replace(known, compilation=result.compilation)
-    runs = {}
-    for number, key in enumerate(task.keys):
-        if run := _look_up_run(kept, key):
-            runs[number] = run
-    runs.update(fresh)
-    return _fill_runs(task, result, runs)
 
 
 def _fill_runs(task: Task, result: ProgramOutcome, runs: Mapping[int, CaseResult]) -> ProgramOutcome:

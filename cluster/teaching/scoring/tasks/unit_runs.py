@@ -48,8 +48,7 @@ class UnitRunner:
         if self._policy.needs_stubs(result):
             tests = replace(tests, on_forbidden="stub")
             task = self._vary(task, replace(task.request, unit_tests=tests))
-            result = yield from self._run_with_names(task)
-            result = self._mark_starter(task, result)
+            result = self._mark_starter(task, (yield from self._run_with_names(task)))
         return result
 
     def _mark_starter(self, task: Task, result: ProgramOutcome) -> ProgramOutcome:
@@ -63,9 +62,11 @@ class UnitRunner:
         """Run a task. If its classes clash with others, run it again with the students' classes named."""
         first = yield from run_task(task)
         tests = task.request.unit_tests
-        if isinstance(tests, bool) or tests.submitted_classes is not UNSET:
-            return first
-        if not protection.find_clashes(first):
+        if (
+            isinstance(tests, bool)
+            or tests.submitted_classes is not UNSET
+            or not protection.find_clashes(first)
+        ):
             return first
         named = replace(task.request, unit_tests=self._policy.name_classes(tests))
         (second,) = yield [self._vary(task, named)]

@@ -22,7 +22,6 @@ from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Item
 from cluster.teaching.scoring.points.source_roles import INTERFACE, find_reachable
 from cluster.teaching.scoring.tasks.task import omit_files
-from cluster.text_files import decode_source
 
 NEEDED = "the solution uses it"
 """The reason for the role of a provided source that an exercise shows, although nothing else says so."""
@@ -56,8 +55,7 @@ class VisiblePart:
         usable = [helper for helper in self.helpers if not is_test_utility(helper)]
         used = find_reachable(usable, collect_words(own)) if usable else []
         unused = {helper.name for helper in self.helpers if helper not in used}
-        public = omit_files(files, self.data | self.withheld | unused)
-        return {**public, **self.tests}
+        return {**omit_files(files, self.data | self.withheld | unused), **self.tests}
 
 
 def find_visible_part(assignment: Assignment, items: Sequence[Item]) -> VisiblePart:
@@ -96,10 +94,9 @@ def find_given(assignment: Assignment) -> list[SourceFile]:
     """Return the supplied sources that are meant for students. The others may be the tests' own oracle."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     candidates = [source for source in supplied if source.reason not in {IN_TEST_FOLDER, REFERENCE}]
-    known = []
-    for source in candidates:
-        if source.reason in {INTERFACE, NEEDED} or _is_handed_out(source, assignment):
-            known.append(source)
+    known = [
+        each for each in candidates if each.reason in {INTERFACE, NEEDED} or _is_handed_out(each, assignment)
+    ]
     starter = assignment.select(Role.STUDENT)
     words = collect_words(source.text for source in (*starter, *known))
     return [*known, *find_reachable(candidates, words)]
@@ -108,10 +105,8 @@ def find_given(assignment: Assignment) -> list[SourceFile]:
 def find_shown(assignment: Assignment) -> list[SourceFile]:
     """Return the sources of `find_given`, and the supplied ones that an exercise shows on request."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    return [
-        *find_given(assignment),
-        *(each for each in supplied if matches_pattern(each.path, assignment.shown or ())),
-    ]
+    shown = (each for each in supplied if matches_pattern(each.path, assignment.shown or ()))
+    return [*find_given(assignment), *shown]
 
 
 def _is_handed_out(source: SourceFile, assignment: Assignment) -> bool:
@@ -137,7 +132,7 @@ def read_solution(assignment: Assignment) -> Iterator[str]:
     teachers_classes = assignment.list_types(Role.TEST, Role.PROVIDED)
     for file in assignment.solution:
         if file.name.endswith(".java"):
-            text = decode_source(file.read()).text
+            text = file.read_source()
             declarations = read_declarations(text)
             if not declarations.imports_junit and teachers_classes.isdisjoint(declarations.types):
                 yield text
