@@ -12,7 +12,6 @@ from typing import Any
 
 import attrs
 import click
-import msgspec
 
 from cluster import client
 from cluster.api.gradebook import Score
@@ -23,7 +22,7 @@ from cluster.cli.csv_files import decimal_option, select_dialect
 from cluster.cli.exercises.class_lists import id_option, load_for_grading
 from cluster.cli.exercises.stored_submissions import fetch_work, print_differences, select_counted
 from cluster.cli.exercises.targets import Target, course_option, find_target
-from cluster.cli.grade_json import print_grades_as_json
+from cluster.cli.grade_output import print_grades_as_json
 from cluster.cli.grade_remarks import ClassRemarks
 from cluster.cli.interrupt import interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
@@ -160,7 +159,7 @@ def grade(
     apart = [*paths, folder, *([class_list] if class_list else [])]
     model = read_assignment(source, apart, run_validators=run_validators)
     if no_share_jvm:
-        model = attrs.evolve(model, settings=msgspec.structs.replace(model.settings, share_jvm=False))
+        model = model.with_settings(share_jvm=False)
     students = target.exercises.students(target.exercise.id, target.find_course(course)) if target else ()
     listed, current_ids = load_for_grading(class_list, id_label, target, students)
     found, warnings = find_submissions(paths, [assignment, folder], source) if paths else ([], [])
@@ -266,9 +265,8 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
     _print_time_advice(gateway, result)
     output.print_warnings(result.rubric.warnings if result.rubric else ())
     if not assignment.solution:
-        output.print_warnings(
-            ["There is no solution to verify the tests: put yours into the folder `solution`"]
-        )
+        remedy = "put yours into the folder `solution`"
+        output.print_warnings([f"There is no solution to verify the tests: {remedy}"])
     require_certainty(result.doubts, assignment.settings)
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 
@@ -282,13 +280,11 @@ def _check_package(
         print_grades_as_json(assignment, folder, [])
         return 0
     if any(needs_all_tests(solution) for solution in problem.solutions):
-        problem = attrs.evolve(problem, stop=False)
+        assignment = attrs.evolve(assignment, problem=attrs.evolve(problem, stop=False))
     from cluster.teaching.scoring.contest.judging import submission_of  # only packages need it
 
     submissions = [submission_of(solution) for solution in problem.solutions]
-    grades = list(
-        _grade_all(gateway, attrs.evolve(assignment, problem=problem), submissions, folder, again=again)
-    )
+    grades = list(_grade_all(gateway, assignment, submissions, folder, again=again))
     agree = grade_package.print_check(problem, grades)
     _print_time_advice(gateway, grades[0])
     print_grades_as_json(assignment, folder, grades)

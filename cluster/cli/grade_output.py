@@ -1,15 +1,18 @@
-"""The output of `javacluster grade`: the plan, the progress and the table of results."""
+"""The output of `javacluster grade`: the plan, the progress, and the results as a table or as JSON."""
 
 from __future__ import annotations
 
 import sys
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from pathlib import Path
 
 import click
+import msgspec
 
 from cluster.cli import printing
 from cluster.cli.grade_remarks import ClassRemarks
+from cluster.cli.json_output import print_json, wants_json
 from cluster.cli.printing import FILE_WIDTH, print_table
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.scoring.feedback import points_of
@@ -17,7 +20,7 @@ from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.grades import Grade
+from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weights import describe_points
@@ -25,15 +28,7 @@ from cluster.teaching.scoring.points.weights import describe_points
 _FAILURE_MAX = 200
 """Characters of a failure in the table. The student's feedback has the whole message."""
 
-_PLATFORMS = {
-    "lti": "LTI",
-    "moodle": "Moodle",
-    "canvas": "Canvas",
-    "blackboard": "Blackboard",
-    "ilias": "ILIAS",
-    "gradescope": "Gradescope",
-    "vpl": "VPL",
-}
+_ACRONYMS = frozenset({"lti", "ilias", "vpl"})
 _ROLE_LABELS = {
     Role.STUDENT: "students write",
     Role.PROVIDED: "provided",
@@ -49,7 +44,8 @@ def print_summary(assignment: Assignment, submissions: Sequence[Submission]) -> 
     kinds = Counter("call" if case.call else "input" for case in assignment.cases)
     parts += [pluralize(count, kind) for kind, count in kinds.items()]
     parts += [pluralize(len(assignment.faulty), "faulty version")] if assignment.faulty else []
-    platforms = sorted({_PLATFORMS[each.student.platform] for each in submissions if each.student.platform})
+    names = sorted({each.student.platform for each in submissions} - {""})
+    platforms = [name.upper() if name in _ACRONYMS else name.title() for name in names]
     origin = f" from {' and '.join(platforms)}" if platforms else ""
     count = f"; {pluralize(len(submissions), 'submission')}{origin}" if submissions else ""
     click.echo(shown(f"{assignment.title}: {' and '.join(parts)}{count}"))
@@ -86,16 +82,11 @@ def print_files(assignment: Assignment) -> None:
 
 def print_tests(grade: Grade) -> None:
     """Print every test with its points, and its verdict for one submission."""
-    rows = (
-        (
-            test.key,
-            "-" if grouped else number(test.points_max),
-            "hidden" if test.hidden else "",
-            f"{test.verdict} {test.message}",
-        )
-        for test, grouped in grade.list_tests()
-    )
-    print_table([("TEST", "POINTS", "", grade.name.upper()), *rows])
+    rows = [("TEST", "POINTS", "", grade.name.upper())]
+    for test, is_grouped in grade.list_tests():
+        points = "-" if is_grouped else number(test.points_max)
+        rows.append((test.key, points, "hidden" if test.hidden else "", f"{test.verdict} {test.message}"))
+    print_table(rows)
     if groups := [
         (group.name, number(group.points), abbreviate([grade.tests[at].key for at in group.members]))
         for group, _share in grade.groups
@@ -162,13 +153,11 @@ class ProgressDisplay:
             self._task = self._bar.add_task("", total=total)
 
     def __enter__(self) -> ProgressDisplay:
-        """Show the bar."""
         if self._live:
             self._bar.start()
         return self
 
     def __exit__(self, *_error: object) -> None:
-        """Remove the bar."""
         if self._live:
             self._bar.stop()
 
@@ -189,3 +178,51 @@ class ProgressDisplay:
         elif not self._waiting:
             click.echo(why, err=True)
         self._waiting = True
+
+
+def print_grades_as_json(assignment: Assignment, folder: Path, grades: Iterable[Grade]) -> None:
+    """Print the grades of students or, for `--check`, of solutions, if the command has got `--json`."""
+    if not wants_json():  # the grades of a class would be read from their file in vain
+        return
+    from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
+
+    files = [
+        {"path": each.path, "role": str(each.role), "reason": each.reason}
+        for each in label_statement_files(assignment).files
+    ]
+    described = [_describe_grade(each) for each in grades]
+    print_json({"title": assignment.title, "results": str(folder), "files": files, "grades": described})
+
+
+def _describe_grade(grade: Grade) -> dict[str, object]:
+    """Scripts rely on these fields, so they are named one by one."""
+    student = grade.submission.student
+    parts = [
+        {"name": each.name, "points": each.points, "points_max": each.points_max, "summary": each.summary}
+        for each in grade.further_parts
+    ]
+    return {
+        "name": student.name,
+        "number": student.number,
+        "login": student.login,
+        "course": student.course,
+        "points": grade.points,
+        "points_max": grade.points_max,
+        "verdict": grade.judgement.code.value if grade.judgement else None,
+        "remarks": grade.remarks,
+        "doubts": msgspec.to_builtins(grade.doubts),
+        "compiler": grade.compiler,
+        "tests": [_describe_test(each) for each in grade.tests],
+        "parts": parts,
+    }
+
+
+def _describe_test(test: Test) -> dict[str, object]:
+    return {
+        "name": test.key,
+        "verdict": str(test.verdict),
+        "points": test.points,
+        "points_max": test.points_max,
+        "hidden": test.hidden,
+        "message": test.message,
+    }

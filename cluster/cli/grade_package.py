@@ -44,14 +44,8 @@ def print_check(problem: ContestProblem, grades: Sequence[Grade]) -> bool:
         differences = find_differences(solution, judgement, grade.tests, problem.points_max)
         if differences and judgement.code is Code.CE:
             differences = [grade.compiler or differences[0]]
-        if solution.expected and not differences:
-            agreeing += 1
-        if differences:
-            remark = f"DIFFERS: {differences[0]}"
-        elif solution.expected:
-            remark = "as expected"
-        else:
-            remark = ""
+        agreeing += bool(solution.expected and not differences)
+        remark = f"DIFFERS: {differences[0]}" if differences else solution.expected and "as expected"
         points = "-" if judgement.score is None else number(judgement.score)
         time = f"{judgement.slowest_s:.2f} s"
         rows.append((grade.name, solution.expected or "-", judgement.code.value, points, time, remark))

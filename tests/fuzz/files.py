@@ -17,8 +17,7 @@ from cluster.core.record import Record
 from cluster.errors import ConfigError, StorageError
 from cluster.net.disk.state_file import RecordStore, StoredRecord
 from cluster.teaching.class_grading.reports import canvas_import, moodle_import
-from cluster.teaching.class_grading.reports.gradebooks import Gradebook, fill_plain_list
-from cluster.teaching.class_grading.reports.import_record import ImportRecord
+from cluster.teaching.class_grading.reports.gradebooks import Gradebook, ImportRecord, fill_plain_list
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
 from cluster.teaching.class_grading.students.matching import add_statuses

@@ -28,8 +28,7 @@ from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.class_grading.unproven_tests import UnprovenTests
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.submission import Submission
-from cluster.teaching.scoring.parts.registry import verify_parts
-from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
+from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader, verify_parts
 from cluster.teaching.scoring.parts.visible_run import verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
@@ -119,8 +118,7 @@ def _read_arguments(
     arguments = [submissions] if isinstance(submissions, str | Path) else list(submissions)
     found = [argument for argument in arguments if isinstance(argument, Submission)]
     paths = [Path(argument) for argument in arguments if not isinstance(argument, Submission)]
-    excluded = []
-    source = None
+    excluded, source = [], None
     if isinstance(assignment, Assignment):
         model = assignment
     else:

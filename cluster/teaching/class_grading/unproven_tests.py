@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.formatting import abbreviate
-from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -41,10 +41,8 @@ class UnprovenTests:
         rubric = affected[0].rubric if affected else None
         doubt = rubric and self._create_doubt(rubric, affected)
         for grade in self._waiting:
-            if doubt and self._list_unproven(grade):
-                yield attrs.evolve(grade, doubts=(*grade.doubts, doubt))
-            else:
-                yield grade
+            added = [doubt] if doubt and self._list_unproven(grade) else []
+            yield attrs.evolve(grade, doubts=(*grade.doubts, *added))
 
     def _list_unproven(self, grade: Grade) -> list[str]:
         """Return the tests that cost a student points, and that nobody has passed or confirmed."""
@@ -66,16 +64,13 @@ class UnprovenTests:
             return None
         assignment = rubric.assignment
         keys = dict.fromkeys(key for grade in grades for key in self._list_unproven(grade))
-        modules = dict.fromkeys(assignment.modules, ())
-        diagnosis = summarize(
-            [
-                diagnose(
-                    attrs.evolve(grade, tests=tuple(test for test in grade.tests if test.key in keys)),
-                    contents_of(grade.submission.files, modules=modules).sources.values(),
-                )
-                for grade in grades
-            ]
-        )
+        diagnoses = []
+        for grade in grades:
+            unproven = attrs.evolve(grade, tests=tuple(test for test in grade.tests if test.key in keys))
+            diagnoses.append(
+                diagnose(unproven, read_project(grade.submission.files, assignment).sources.values())
+            )
+        diagnosis = summarize(diagnoses)
         answers = [Answer("Put your solution into the folder `solution`, to show whether the tests can pass")]
         if unresolved:
             answers.insert(0, Answer(f"An unresolved dependency may be the cause: {RESOLVE_DEPENDENCY}"))
@@ -83,10 +78,8 @@ class UnprovenTests:
         answers.append(Answer("The submissions are wrong", {"confirmed": [*map(_name_subject, keys)]}))
         if not (rubric.groups or assignment.scheme) and len(keys) < len(rubric.items):
             answers.append(Answer("Give no points for these tests", {"points": dict.fromkeys(keys, 0)}))
-        cause = (
-            f"no submission passes {abbreviate([*keys])}, and there is no solution. {diagnosis.describe()}"
-        )
-        return Doubt(cause, tuple(answers))
+        cause = f"no submission passes {abbreviate([*keys])}, and there is no solution"
+        return Doubt(f"{cause}. {diagnosis.describe()}", tuple(answers))
 
 
 def _name_subject(key: str) -> str:

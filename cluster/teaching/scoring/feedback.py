@@ -11,6 +11,7 @@ from itertools import groupby
 from cluster.api.failure_message import restore_lines
 from cluster.formatting import number, shown
 from cluster.projects.junit_report import Outcome, ReportCase, ReportSuite, encode_suites
+from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.verdict import PASSED, Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
@@ -30,58 +31,44 @@ _ASK_TEACHER = "ask your teacher, whose report has the reason"
 
 def redact(test: Test) -> Test:
     """Reduce a hidden test to its name, verdict and points."""
-    return (
-        Test(test.name, test.key, test.verdict, test.share, test.points_max, test.group)
-        if test.hidden
-        else test
-    )
+    if not test.hidden:
+        return test
+    return Test(test.name, test.key, test.verdict, test.share, test.points_max, test.group)
 
 
 def redact_trouble(grade: Grade) -> str:
     """Return why there are no points, unless that text may quote a hidden test, as a checker's may."""
     rubric = grade.rubric
-    has_secrets = rubric is not None and (
-        any(item.hidden for item in rubric.items) or rubric.assignment.faulty
-    )
+    has_secrets = rubric and (any(item.hidden for item in rubric.items) or rubric.assignment.faulty)
     is_private = grade.doubts or (has_secrets and not grade.is_unreadable)
     return _ASK_TEACHER if grade.trouble and is_private else grade.trouble
 
 
 def gradescope_json(grade: Grade) -> bytes:
     """Return Gradescope's `results.json`. Its `score` overrides the sum of the tests, as `groups` need."""
-    remarks = (
-        grade.trouble and f"Not graded: {redact_trouble(grade)}",
-        grade.compiler[:COMPILER_MAX],
-        *grade.notes,
-    )
-    results: dict[str, object] = {"output": "\n".join(filter(None, remarks)), "output_format": "text"}
+    trouble = grade.trouble and f"Not graded: {redact_trouble(grade)}"
+    remarks = filter(None, (trouble, grade.compiler[:COMPILER_MAX], *grade.notes))
+    results: dict[str, object] = {"output": "\n".join(remarks), "output_format": "text"}
     if grade.points is not None:
-        results["score"] = grade.points
-        results["tests"] = [
-            {
-                "name": test.name,
-                "score": test.points or 0,
-                "max_score": test.points_max,
-                "status": "passed" if test.passed else "failed",
-                "output": "\n".join(explain_failure(redact(test))),
-                "output_format": "text",
-                "visibility": test.visibility,
-            }
-            for test in grade.tests
-            if test.verdict != Verdict.SKIPPED
-        ] + [
-            {
-                "name": part.name,
-                "score": part.points or 0,
-                "max_score": part.points_max,
-                "status": "failed" if part.is_failure else "passed",
-                "output": "\n".join([part.summary, *part.list_lines()]),
-                "output_format": "text",
-                "visibility": VISIBLE,
-            }
-            for part in grade.further_parts
+        counted = (test for test in grade.tests if test.verdict != Verdict.SKIPPED)
+        tests = [_describe_entry(test, explain_failure(redact(test)), test.visibility) for test in counted]
+        parts = [
+            _describe_entry(part, [part.summary, *part.list_lines()], VISIBLE) for part in grade.further_parts
         ]
+        results |= {"score": grade.points, "tests": tests + parts}
     return json.dumps(results, indent=2).encode()
+
+
+def _describe_entry(entry: Test | Part, lines: list[str], visibility: str) -> dict[str, object]:
+    return {
+        "name": entry.name,
+        "score": entry.points or 0,
+        "max_score": entry.points_max,
+        "status": "failed" if entry.is_failure else "passed",
+        "output": "\n".join(lines),
+        "output_format": "text",
+        "visibility": visibility,
+    }
 
 
 def junit_xml(grade: Grade) -> bytes:
@@ -97,9 +84,8 @@ def junit_xml(grade: Grade) -> bytes:
         elif part.points_max:  # findings that cost nothing must not fail a build
             suites.append(ReportSuite(part.name, [ReportCase("grading", part.name)]))
     if grade.trouble:
-        suites.append(
-            ReportSuite("grading", [ReportCase("grading", "graded", Outcome("error", redact_trouble(grade)))])
-        )
+        error = Outcome("error", redact_trouble(grade))
+        suites.append(ReportSuite("grading", [ReportCase("grading", "graded", error)]))
     return encode_suites(grade.name, suites)
 
 
@@ -144,9 +130,7 @@ def list_feedback(grade: Grade) -> Iterator[str]:
         count = sum(missing.explains(test) for test, _is_grouped in tests)
         yield from (
             "",
-            f"{missing.describe()}. {count} of {len(tests)} tests cannot run."
-            if count
-            else missing.describe(),
+            missing.describe() + (f". {count} of {len(tests)} tests cannot run." if count else ""),
         )
     if missing.other_messages:  # first, as tests that did not compile only repeat what follows from it
         yield from ("", "The compiler says:", missing.other_messages[:COMPILER_MAX].rstrip())
@@ -169,8 +153,7 @@ def list_feedback(grade: Grade) -> Iterator[str]:
         if lines := part.list_lines():
             yield from ("", f"{part.name}:", *(f"    {line}" for each in lines for line in each.splitlines()))
     if grade.notes:
-        yield ""
-        yield from grade.notes
+        yield from ("", *grade.notes)
 
 
 def explain_failure(test: Test) -> list[str]:

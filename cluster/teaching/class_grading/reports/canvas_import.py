@@ -43,9 +43,8 @@ def build_table(book: Gradebook) -> Table | None:
         book.warnings.append(f"no {TABLE}: the gradebook has {names}: set `title` in assignment.yml to one")
         return None
     if not columns:
-        book.warnings.append(
-            f"{TABLE}: the gradebook has no assignment `{book.title}`: importing the file makes one"
-        )
+        problem = f"the gradebook has no assignment `{book.title}`"
+        book.warnings.append(f"{TABLE}: {problem}: importing the file makes one")
     return _fill_gradebook(book, listed, next(iter(columns), None))
 
 

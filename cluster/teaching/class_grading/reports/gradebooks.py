@@ -6,10 +6,13 @@ import hashlib
 import json
 import math
 from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 
+import msgspec
+
+from cluster.errors import ConfigError
 from cluster.formatting import number
 from cluster.teaching.class_grading.reports.csv_output import Cell
-from cluster.teaching.class_grading.reports.import_record import ImportRecord
 from cluster.teaching.class_grading.students.class_list import ClassList
 from cluster.teaching.class_grading.students.matching import match_rows
 from cluster.teaching.scoring.model.submission import Student
@@ -18,6 +21,8 @@ from cluster.teaching.scoring.points.grades import Grade
 Table = Iterator[list[Cell]]
 
 _LISTS = {"moodle": "grading worksheet", "canvas": "exported gradebook"}
+
+RECORD_FILE = "imports.json"
 
 
 class Gradebook:
@@ -126,3 +131,31 @@ def normalize_grade(cell: str) -> str:
     """Return a platform's grade as `number` writes it, unless it is a word such as Canvas' `EX`."""
     points = parse_number(cell)
     return number(points) if math.isfinite(points) else cell.strip()
+
+
+class ImportRecord:
+    """The digests of the rows of import files by their ids, to tell them from those that a person entered."""
+
+    def __init__(self, folder: Path) -> None:
+        path = folder / RECORD_FILE
+        try:
+            text = path.read_bytes() if path.exists() else b"{}"
+            self._digests = msgspec.json.decode(text, type=dict[str, set[str]])
+        except (OSError, msgspec.DecodeError) as error:
+            raise ConfigError(f"{path} can't be read ({error}): delete it") from error
+
+    def has(self, key: str, content: object) -> bool:
+        """Whether a row has this content among its recorded ones."""
+        return _digest(content) in self._digests.get(key, ())
+
+    def put(self, key: str, contents: Iterable[object]) -> None:
+        """Replace the recorded contents of a row."""
+        self._digests[key] = set(map(_digest, contents))
+
+    def encode(self) -> bytes:
+        """Return the content of `RECORD_FILE`."""
+        return msgspec.json.encode(self._digests, order="sorted")
+
+
+def _digest(content: object) -> str:
+    return hashlib.sha256(json.dumps(content).encode()).hexdigest()[:16]

@@ -190,10 +190,11 @@ def _pass_rates(grades: Sequence[Grade]) -> Iterator[str]:
     yield "<h2>Tests</h2>" + _table("tests", "Test", "Points", "Pass rate")
     for key, (test, points) in tests.items():
         rate = passed[key] / counted[key]
+        bar = f'<progress aria-hidden="true" value="{passed[key]}" max="{counted[key]}"></progress>'
         yield (
             f"<tr><td>{_escape(key)}{' (hidden)' if test.hidden else ''}"
             f'<td data-value="{test.points_max}">{points}'
-            f'<td data-value="{rate}">{_bar(passed[key], counted[key])} {rate:.0%}'
+            f'<td data-value="{rate}">{bar} {rate:.0%}'
         )
     yield "</table>"
 
@@ -209,11 +210,8 @@ def _failures(grade: Grade) -> Iterator[str]:
         yield f"<p>{_escape(missing.describe())}."
     if missing.other_messages:
         yield f"<h4>Compiler</h4><pre>{_escape(missing.other_messages)}</pre>"
-    if lost := [
-        f"{group.name}: {number(group.points)} points"
-        for group, share in grade.groups
-        if share == 0 and group.points
-    ]:
+    failed = (group for group, share in grade.groups if share == 0 and group.points)
+    if lost := [f"{group.name}: {number(group.points)} points" for group in failed]:
         yield f"<h4>Failed groups</h4><pre>{_escape(chr(10).join(lost))}</pre>"
     for test in grade.tests:
         if test.is_failure and not missing.explains(test):
@@ -242,9 +240,8 @@ def _sources(
     traces += "".join(f"({each.file.rpartition('/')[2]}:{each.line})" for each in grade.unverified)
     findings: dict[tuple[str, int], str] = defaultdict(str)
     for finding in (finding for part in grade.parts for finding in part.findings):
-        findings[finding.file, max(finding.line, 1)] += (
-            f'<span class="finding">{_escape(finding.message)}</span>'
-        )
+        place = finding.file, max(finding.line, 1)
+        findings[place] += f'<span class="finding">{_escape(finding.message)}</span>'
     remaining = _SOURCE_MAX
     for name, text in sources.items():
         if name in supplied:
@@ -265,10 +262,6 @@ def _sources(
 def _table(identifier: str, *columns: str) -> str:
     header = "".join(f"<th><button>{name}</button>" for name in columns)
     return f'<table id="{identifier}"><thead><tr>{header}<tbody>'
-
-
-def _bar(value: int, maximum: int) -> str:
-    return f'<progress aria-hidden="true" value="{value}" max="{maximum}"></progress>'
 
 
 def _escape(text: str) -> str:

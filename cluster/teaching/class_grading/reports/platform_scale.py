@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 
-import attrs
 import msgspec
 
 from cluster.formatting import number
@@ -20,25 +19,23 @@ def adopt_scale(assignment: Assignment, listed: ClassList) -> Assignment:
 
     Scaling the whole grading, and not only the import file, keeps the feedback equal to the grade.
     """
-    if listed.platform == "canvas":
-        maximum = canvas_import.read_maximum(listed, assignment.title)
-    else:
-        maximum = moodle_import.read_maximum(listed)
+    is_canvas = listed.platform == "canvas"
+    maximum = (
+        canvas_import.read_maximum(listed, assignment.title)
+        if is_canvas
+        else moodle_import.read_maximum(listed)
+    )
     if maximum is None:
         return assignment
     platform = listed.platform.title()
     stated = assignment.settings.out_of
     if not 0 < maximum < math.inf:
-        doubt = Doubt(
-            f"the class list does not have the assignment's maximum grade in {platform}",
-            (
-                Answer(f"Set that grade in {platform}, export the list again, and pass it unchanged"),
-                Answer("Set `out_of` to that grade"),
-            ),
-        )
+        cause = f"the class list does not have the assignment's maximum grade in {platform}"
+        export = Answer(f"Set that grade in {platform}, export the list again, and pass it unchanged")
+        doubt = Doubt(cause, (export, Answer("Set `out_of` to that grade")))
         return assignment.with_warnings(doubt) if stated is msgspec.UNSET else assignment
     if stated is msgspec.UNSET:
-        return attrs.evolve(assignment, settings=msgspec.structs.replace(assignment.settings, out_of=maximum))
+        return assignment.with_settings(out_of=maximum)
     if round(stated, DECIMALS) == round(maximum, DECIMALS):
         return assignment
     answers = [Answer(f"Scale the grades to {number(maximum)}", {"out_of": maximum})]

@@ -7,9 +7,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
-from cluster.teaching.class_grading.reports import canvas_import, import_record, moodle_import
+from cluster.teaching.class_grading.reports import canvas_import, moodle_import
 from cluster.teaching.class_grading.reports.csv_output import Cell, Dialect, encode_rows
-from cluster.teaching.class_grading.reports.gradebooks import Gradebook, fill_plain_list
+from cluster.teaching.class_grading.reports.gradebooks import (
+    RECORD_FILE,
+    Gradebook,
+    ImportRecord,
+    fill_plain_list,
+)
 from cluster.teaching.class_grading.reports.html_report import render_report
 from cluster.teaching.class_grading.students.class_list import ClassList
 from cluster.teaching.scoring.feedback import feedback, gradescope_json, junit_xml
@@ -24,7 +29,7 @@ _DEVICES = re.compile(r"(?:con|prn|aux|nul|com\d|lpt\d)(?:\..*)?", re.IGNORECASE
 _NAME_MAX = 80
 _PLAIN_LIST = "class.csv"
 _IMPORT_FILES = (moodle_import.TABLE, canvas_import.TABLE, _PLAIN_LIST, moodle_import.FEEDBACK_ZIP)
-_OWN_FILES = (STATE, import_record.FILE, "results.csv", "report.html", *_IMPORT_FILES)
+_OWN_FILES = (STATE, RECORD_FILE, "results.csv", "report.html", *_IMPORT_FILES)
 
 
 def write_results(
@@ -48,9 +53,7 @@ def write_results(
         _write(folder / name / "feedback.txt", [feedback(grade, title).encode()])
         _write(folder / name / "results.json", [gradescope_json(grade)])
     _write(folder / "results.csv", encode_rows(_overview(grades), dialect))
-    added = _write_import_files(
-        folder, Gradebook(title, grades, listed, import_record.ImportRecord(folder)), dialect
-    )
+    added = _write_import_files(folder, Gradebook(title, grades, listed, ImportRecord(folder)), dialect)
     page = render_report(title, grades, [*warnings, *added])
     _write(folder / "report.html", (part.encode(errors="replace") for part in page))
     return added
@@ -78,7 +81,7 @@ def _write_import_files(folder: Path, book: Gradebook, dialect: Dialect) -> list
             _write(folder / name, encode_rows(rows, dialect if name == _PLAIN_LIST else Dialect()))
             written.append(name)
     if moodle_import.TABLE in written or canvas_import.TABLE in written:
-        _write(folder / import_record.FILE, [book.record.encode()])
+        _write(folder / RECORD_FILE, [book.record.encode()])
     if archive := moodle_import.build_feedback_zip(book):
         _write(folder / moodle_import.FEEDBACK_ZIP, [archive])
         written.append(moodle_import.FEEDBACK_ZIP)
@@ -107,8 +110,7 @@ def choose_name(text: str, taken: set[str]) -> str:
     """Return a file name that every operating system allows, and add it to the names of its folder."""
     name = _FORBIDDEN.sub("_", text)[:_NAME_MAX].strip(". ") or "_"
     name = f"_{name}" if _DEVICES.fullmatch(name) else name
-    count = 1
-    plain = name
+    count, plain = 1, name
     while name.casefold() in taken:
         count += 1
         name = f"{plain} {count}"

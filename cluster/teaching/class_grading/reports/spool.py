@@ -23,17 +23,14 @@ class GradeSpool(Sequence[Grade]):
         self._entries: list[tuple[Grade, int, int]] = []
 
     def append(self, grade: Grade) -> None:
-        """Add a grade."""
         offset = self._file.seek(0, os.SEEK_END)
         size = self._file.write(msgspec.msgpack.encode((grade.tests, grade.compiler, grade.parts)))
         self._entries.append((attrs.evolve(grade, tests=(), compiler="", parts=()), offset, size))
 
     def sort_by_name(self) -> None:
-        """Sort the grades by student."""
         self._entries.sort(key=lambda entry: entry[0].name.casefold())
 
     def __len__(self) -> int:
-        """Return the number of grades."""
         return len(self._entries)
 
     @overload

@@ -119,9 +119,8 @@ def read_class_list(data: bytes, name: str, id_label: str = "", remembered: str 
 def list_headings(listed: ClassList) -> str:
     """Name the columns, for a message."""
     labels = [f"`{clean_cell(each)}`" for each in listed.header if each]
-    return (
-        f"the columns are {', '.join(labels[:_HEADINGS_SHOWN])}{', ...' if labels[_HEADINGS_SHOWN:] else ''}"
-    )
+    more = ", ..." if labels[_HEADINGS_SHOWN:] else ""
+    return f"the columns are {', '.join(labels[:_HEADINGS_SHOWN])}{more}"
 
 
 def _classify(table: Table) -> ClassList:
@@ -157,9 +156,8 @@ def _is_canvas(table: Table) -> bool:
         return False
     column = table.header.index("ID")
     ids = [cell for row in table.rows if (cell := _spell_number(row[column]))]
-    has_mark = any(map(_CANVAS_HEADING.fullmatch, table.header)) or any(
-        POINTS_POSSIBLE in map(str.strip, row) for row in table.rows
-    )
+    has_maximums = any(POINTS_POSSIBLE in map(str.strip, row) for row in table.rows)
+    has_mark = has_maximums or any(map(_CANVAS_HEADING.fullmatch, table.header))
     return has_mark and 2 * sum(map(str.isdecimal, ids)) >= len(ids)
 
 
@@ -223,10 +221,8 @@ def has_row_numbers(listed: ClassList, column: int) -> bool:
     """Whether a column counts the students from 0 or 1, in any order."""
     cells = (row[column].strip().removesuffix(".") for row in listed.rows)
     numbers = sorted(int(cell) for cell in cells if cell.isdecimal() and len(cell) < 10)
-    is_count = (
-        bool(numbers) and numbers[0] <= 1 and numbers == [*range(numbers[0], numbers[0] + len(numbers))]
-    )
-    return is_count and 2 * len(numbers) > len(listed.rows)
+    is_most = 2 * len(numbers) > len(listed.rows)
+    return is_most and numbers[0] <= 1 and numbers == [*range(numbers[0], numbers[0] + len(numbers))]
 
 
 def _has_addresses(listed: ClassList, column: int) -> bool:

@@ -76,12 +76,15 @@ def read_export(tree: Tree) -> list[Submission]:
         _VPL: _read_vpl(files_of(tree)),
         _GRADESCOPE: _read_gradescope(tree),
     }
-    best = max(readings, key=lambda pattern: _count_files(tree, pattern) if readings[pattern] else 0)
-    return readings[best]
 
+    def count_files(pattern: re.Pattern[str]) -> int:
+        return (
+            sum(any(map(pattern.fullmatch, file.name.split("/"))) for file in tree)
+            if readings[pattern]
+            else 0
+        )
 
-def _count_files(tree: Tree, pattern: re.Pattern[str]) -> int:
-    return sum(any(map(pattern.fullmatch, file.name.split("/"))) for file in tree)
+    return readings[max(readings, key=count_files)]
 
 
 def locate_export(name: str) -> str | None:
@@ -123,9 +126,8 @@ def _read_moodle(tree: Tree) -> list[Submission]:
 
 def _is_page(file: Entry) -> bool:
     """Whether a file of an online text is the text itself, whose name is translated, and no attachment."""
-    return bool(files_of([file])) and (
-        file.name.endswith(".html") or file.peek(len(_MOODLE_PAGE)) == _MOODLE_PAGE
-    )
+    is_file = not file.name.endswith("/")
+    return is_file and (file.name.endswith(".html") or file.peek(len(_MOODLE_PAGE)) == _MOODLE_PAGE)
 
 
 def _read_canvas(tree: Tree) -> list[Submission]:
@@ -135,9 +137,10 @@ def _read_canvas(tree: Tree) -> list[Submission]:
     for file in sorted(tree, key=lambda file: file.name):
         first, slash, rest = file.name.partition("/")
         if parsed := _parse_canvas(first):
-            found[parsed[0]].append(file.named(parsed[1] + slash + rest))
-            if parsed[2]:
-                late.add(parsed[0])
+            student, name, is_late = parsed
+            found[student].append(file.named(name + slash + rest))
+            if is_late:
+                late.add(student)
         elif slash or is_source(first) or is_archive(first):
             others.add(first)
     if len(others) >= len(found):  # students' own file names can look like those of Canvas

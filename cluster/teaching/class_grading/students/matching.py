@@ -84,9 +84,8 @@ class _Index:
         self._columns = class_list.worksheet
         self._group_column = self._columns.group if self._columns else None
         self._named_groups = [at for at, name in enumerate(class_list.header) if GROUP_NAME.fullmatch(name)]
-        self._is_id_reliable = class_list.id_column is not None and is_reliable_id(
-            class_list, class_list.id_column
-        )
+        id_column = class_list.id_column
+        self._is_id_reliable = id_column is not None and is_reliable_id(class_list, id_column)
         self._rows: dict[tuple[str, object], set[int]] = defaultdict(set)
         for at, row in enumerate(class_list.rows):
             for key in self._keys(row):
@@ -99,9 +98,8 @@ class _Index:
 
     def _keys(self, row: Row) -> Iterator[tuple[str, object]]:
         listed = self._list
-        if listed.platform_column is not None and (
-            number := _NUMBER.search(row[listed.platform_column].strip())
-        ):
+        column = listed.platform_column
+        if column is not None and (number := _NUMBER.search(row[column].strip())):
             yield "id", number[0]
         if listed.id_column is not None:
             yield "own", _spell_login(row[listed.id_column])
@@ -153,7 +151,8 @@ class _Index:
                 rows = {row for row in rows if self._resembles(columns, row, student)}
         else:
             rows = {row for login in logins for row in self._find_login(_spell_login(login), student)}
-            if not rows and not (logins and self._has_all_logins()):
+            # If the list has all logins, the namesake of an absent student is another person.
+            if not rows and not (logins and self._list.is_id_certain and self._is_id_reliable):
                 rows = self._find_name(name)
         return rows if len(rows) == 1 else set()
 
@@ -174,10 +173,6 @@ class _Index:
                 same = confirm(f"{student.name} is {name}", "they are the same person")
                 cause = f"{student.name} has the ID that {name} has in the class list"
                 yield Doubt(cause, (Answer("correct the class list"), same))
-
-    def _has_all_logins(self) -> bool:
-        """Whether a student whose login is not in the ID column is absent: a namesake is another person."""
-        return self._list.is_id_certain and self._is_id_reliable
 
     def _find_login(self, login: str, student: Student) -> set[int]:
         """Return the rows with a login. A number of a row or a seat counts only with the student's name."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
 from pathlib import Path
@@ -11,7 +10,7 @@ from typing import NamedTuple
 from cluster.source.java_text import is_source
 from cluster.teaching.class_grading.students.folder_names import is_export
 from cluster.teaching.class_grading.students.lms_exports import locate_export, read_export
-from cluster.teaching.scoring.files.trees import is_archive
+from cluster.teaching.scoring.files.trees import group_by_top, is_archive
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -61,12 +60,11 @@ def list_origins(path: Path, tree: Tree, submissions: Iterable[Submission]) -> I
     for each in submissions:
         if key := each.student.number or each.student.login:
             for parts in {_locate(paths[file.member], key, file) for file in each.files}:
-                doubtful = [
+                doubtful = (
                     at for at, part in enumerate(parts, 1) if not is_export(part) and part != path.stem
-                ]
-                yield Origin(
-                    each.student, path.joinpath(*parts), [path.joinpath(*parts[:at]) for at in doubtful]
                 )
+                parents = [path.joinpath(*parts[:at]) for at in doubtful]
+                yield Origin(each.student, path.joinpath(*parts), parents)
 
 
 def _locate(name: str, key: str, file: Entry) -> tuple[str, ...]:
@@ -86,10 +84,7 @@ def doubt_origins(origins: Sequence[Origin]) -> Iterator[Doubt]:
 
 def _group(tree: Tree) -> dict[str, list[Entry]]:
     """Group files by the first part of their names, without the groups that can't be a student's."""
-    top: defaultdict[str, list[Entry]] = defaultdict(list)
-    for file in tree:
-        top[file.name.partition("/")[0]].append(file)
-    return {name: files for name, files in top.items() if any(map(_is_work, files))}
+    return {name: files for name, files in group_by_top(tree).items() if any(map(_is_work, files))}
 
 
 def _is_export(name: str, files: Tree) -> bool:
@@ -97,12 +92,8 @@ def _is_export(name: str, files: Tree) -> bool:
 
 
 def _is_work(file: Entry) -> bool:
-    return _is_exported(file) or _is_program(file)
+    return _is_exported(file) or is_source(file.name) or is_archive(file.name)
 
 
 def _is_exported(file: Entry) -> bool:
     return locate_export(file.name) is not None
-
-
-def _is_program(file: Entry) -> bool:
-    return is_source(file.name) or is_archive(file.name)

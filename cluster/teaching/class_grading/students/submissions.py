@@ -47,6 +47,7 @@ from cluster.teaching.scoring.files.contents import SIMULTANEOUS_S
 from cluster.teaching.scoring.files.trees import (
     entry_of,
     files_of,
+    group_by_top,
     inside,
     is_archive,
     is_other_archive,
@@ -153,11 +154,8 @@ def _add_doubts(submission: Submission, doubts: Iterable[Doubt]) -> Submission:
 
 def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]) -> list[str]:
     assigned = {file.member for each in submissions for file in each.files}
-    names = [
-        file.name
-        for file in without_generated(tree)
-        if file.member not in assigned and not is_superseded(file.name)
-    ]
+    unassigned = (file.name for file in without_generated(tree) if file.member not in assigned)
+    names = [name for name in unassigned if not is_superseded(name)]
     more = f" and {len(names) - _UNASSIGNED_MAX} more" if len(names) > _UNASSIGNED_MAX else ""
     return [f"{path}: in no submission: {', '.join(names[:_UNASSIGNED_MAX])}{more}"] if names else []
 
@@ -176,14 +174,13 @@ def _doubt_folder(submission: Submission, count: int) -> Iterator[Doubt]:
     elif count > 1 and _was_package(submission):
         cause = "a folder was taken for a student, but may be a Java package"
         students = confirm("students' packages", "students name their packages after themselves")
-        yield Doubt(
-            cause, (students, Answer("all folders are one submission: move them into a folder `src`"))
-        )
+        move = Answer("all folders are one submission: move them into a folder `src`")
+        yield Doubt(cause, (students, move))
 
 
 def _find_class_of_one(path: Path, label: str, tree: Tree, found: Sequence[Submission]) -> list[Submission]:
     """Return the student of `week3/ann/Kiln.java`, with a doubt: `ann/kiln/Kiln.java` looks alike."""
-    top = _top(without_generated(tree))
+    top = group_by_top(without_generated(tree))
     if len(top) != 1 or [each.student.name for each in found] != [label]:
         return []
     ((name, files),) = top.items()
@@ -220,7 +217,7 @@ def _split(
         others, prefix = _split_students(plain, prefixes)
         return [*exported, *others], prefix
     tree = without_generated(whole)
-    while (top := _top(tree)) and len(top) == 1:
+    while (top := group_by_top(tree)) and len(top) == 1:
         name, files = next(iter(top.items()))
         has_tests = any(file.name.startswith("src/test/") for file in files)  # only this path marks them
         if [file.name for file in files] == [name] or has_tests or _is_package(name, files):
@@ -242,7 +239,7 @@ def _split(
 
 def _split_students(whole: Tree, prefixes: Sequence[str]) -> tuple[list[Submission], str]:
     """Return a submission for each top-level folder or program, and the prefix of their names."""
-    students = {name: files for name, files in _top(whole).items() if _may_be_student(name, files)}
+    students = {name: files for name, files in group_by_top(whole).items() if _may_be_student(name, files)}
     known = (each for each in prefixes if students and all(name.startswith(each) for name in students))
     prefix = next(known, "") or _prefix([*students])
     return [_single(name[len(prefix) :], _below(name, files)) for name, files in students.items()], prefix
@@ -250,11 +247,8 @@ def _split_students(whole: Tree, prefixes: Sequence[str]) -> tuple[list[Submissi
 
 def _prefix(names: Sequence[str]) -> str:
     """Return the common prefix up to a hyphen: GitHub Classroom writes `bank-ann` and `bank-bo`."""
-    first = names[0] if len(names) > 1 else ""
-    ends = [at + 1 for at, char in enumerate(first) if char == "-"]
-    return next(
-        (first[:end] for end in reversed(ends) if all(name.startswith(first[:end]) for name in names)), ""
-    )
+    common = os.path.commonprefix(names) if len(names) > 1 else ""  # noqa: RUF071 - these are no paths
+    return common[: common.rfind("-") + 1]
 
 
 def _single(label: str, tree: Tree) -> Submission:
@@ -262,14 +256,6 @@ def _single(label: str, tree: Tree) -> Submission:
         student = Student(f"{found['first']} {found['last']}", found["number"], found["login"], "ilias")
         return Submission(student, tree)
     return Submission(Student(strip_archive_ending(stem_of(label))), authored(tree))
-
-
-def _top(tree: Tree) -> dict[str, list[Entry]]:
-    """Group files by the first part of their names."""
-    top: dict[str, list[Entry]] = defaultdict(list)
-    for file in tree:
-        top[file.name.partition("/")[0]].append(file)
-    return dict(top)
 
 
 def _below(name: str, files: Sequence[Entry]) -> Tree:
@@ -297,12 +283,10 @@ def _is_program(file: Entry) -> bool:
 
 def _is_single_submission(top: Mapping[str, Sequence[Entry]], label: str) -> bool:
     """Whether the top-level files and folders belong to one student."""
-    sources = [files[0] for name, files in top.items() if is_source(name)]
-    sources.sort(key=lambda source: source.size)
+    sources = sorted((top[name][0] for name in top if is_source(name)), key=lambda source: source.size)
     totals = accumulate(source.size for source in sources)
-    declared = {
-        s.name: _peek(s, s.size) for s, total in zip(sources, totals, strict=True) if total <= _PEEK_MAX
-    }
+    read = (source for source, total in zip(sources, totals, strict=True) if total <= _PEEK_MAX)
+    declared = {source.name: _peek(source, source.size) for source in read}
     types = [each.names() for each in declared.values()]
     if len(set().union(*types)) < sum(map(len, types)):  # nobody writes the same class twice
         return False
@@ -365,8 +349,7 @@ def _has_student_folders(
     """Whether the folders beside loose sources are those of other students, not parts or older versions."""
     counts: Counter[str] = Counter()
     for name, files in folders:
-        if any(is_archive(file.name) for file in files):
-            archives += 1
+        archives += any(is_archive(file.name) for file in files)
         if not _is_package(name, files):
             counts.update(list_source_names(files))
     if archives > 1 or any(count > 1 for count in counts.values()):

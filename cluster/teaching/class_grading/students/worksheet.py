@@ -132,19 +132,15 @@ def is_worksheet(columns: Columns, rows: Sequence[Row]) -> bool:
     participants = [row for row in rows if columns.is_participant(row)]
     if participants[0][columns.identifier].strip().rstrip("0123456789 ") in _LABELS:
         return True
-    graded_at = columns.graded_at
-    return graded_at is not None and 2 * sum(
-        bool(_TIME.fullmatch(row[graded_at].strip())) for row in participants
-    ) > len(participants)
+    times = [] if columns.graded_at is None else [row[columns.graded_at].strip() for row in participants]
+    return 2 * sum(bool(_TIME.fullmatch(cell)) for cell in times) > len(participants)
 
 
 def _find_by_cells(cells: Sequence[Row], times: Sequence[int]) -> tuple[int, int, int] | None:
     """Return the columns of the grade, its maximum or scale, and the time of grading."""
     for maximum in range(2, len(cells)):
         first = cells[maximum][0]
-        is_number = _NUMBER.fullmatch(first) and all(
-            _NUMBER.fullmatch(cell) for cell in cells[maximum - 1] if cell
-        )
+        is_number = all(map(_NUMBER.fullmatch, [first, *filter(None, cells[maximum - 1])]))
         if len({*cells[maximum]}) > 1 or not (is_number or _SCALE_ITEMS.search(first)):
             continue
         later = [at for at in times if at > maximum]

@@ -83,9 +83,7 @@ class ContestGrader:
         if (limit := self._problem.limits.code_bytes) and size > limit:
             message = f"the code has {size} bytes, and the limit is {limit}"
             run = CaseResult(Verdict.COMPILE_ERROR, message=message)
-            return Outcome(
-                [run for _test in self._problem.tests], whole, (*notes, run.message), doubts=contents.doubts
-            )
+            return Outcome([run] * len(self._problem.tests), whole, (*notes, message), doubts=contents.doubts)
         runs: dict[int, CaseResult] = {}
         batches = self._tasks.batches
         tasks = [self._tasks.build(program, batch) for batch in batches]

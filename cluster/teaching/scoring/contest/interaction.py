@@ -45,11 +45,9 @@ class Dialogue(Protocol):
     def __iter__(self) -> Iterator[object]:
         """Yield its events."""
 
-    def send(self, data: bytes) -> None:
-        """Send standard input."""
+    def send(self, data: bytes) -> None: ...
 
-    def end_input(self) -> None:
-        """End standard input."""
+    def end_input(self) -> None: ...
 
     def close(self) -> None:
         """Cancel it, if it still runs."""
@@ -65,11 +63,7 @@ class Interaction:
     stop: bool
 
     def __call__(self, wanted: Sequence[int], connect: Callable[[bytes], Dialogue]) -> ProgramOutcome:
-        """Return the result of the wanted tests.
-
-        Raises:
-            Unavailable: the cluster lost the program, so the tests must run again.
-        """
+        """Return the result of the wanted tests, or raise `Unavailable` if the cluster lost the program."""
         runs: list[CaseResult] = []
         whole = ProgramOutcome(Verdict.OK)
         for test in (self.tests[index] for index in wanted):

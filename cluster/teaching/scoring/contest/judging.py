@@ -63,10 +63,9 @@ def judging_steps(
     limits = choose_limits(problem, assignment.settings, runtimes)
     cpu_max_s = (runtimes.limits_max or runtimes.limits).cpu_s
     with tempfile.TemporaryDirectory(prefix="javacluster-", ignore_cleanup_errors=True) as folder:
+        native = problem.native_validators
         validators = yield Work(
-            lambda: [
-                NativeValidator(each, problem.limits, Path(folder)) for each in problem.native_validators
-            ]
+            lambda: [NativeValidator(each, problem.limits, Path(folder)) for each in native]
         )
         tasks = yield Work(lambda: Tasks(assignment, problem, environment, limits, cpu_max_s, validators))
         if shortfalls := find_shortfalls(runtimes, {}, upload_bytes=tasks.parts.size):
@@ -78,9 +77,8 @@ def judging_steps(
                 rubric, calibrated = yield from queue.run(_calibrate(rubric, problem, tasks, runtimes))
             # `grade --check` compares all of the jury's solutions itself.
             if not any(each.is_reference and each.files for each in submissions) and not calibrated:
-                rubric = yield from queue.run(
-                    require_runs(_check_solution(rubric, problem, tasks), "the solution")
-                )
+                check = _check_solution(rubric, problem, tasks)
+                rubric = yield from queue.run(require_runs(check, "the solution"))
             grader = ContestGrader(rubric, tasks)
             for submission in submissions:
                 if submission.is_reference and submission.student.name in calibrated:
@@ -115,7 +113,7 @@ def _check_solution(rubric: Rubric, problem: ContestProblem, tasks: Tasks) -> Ro
                 confirm(f"{solution.name} is rejected", "The solution is wrong, and the tests are right"),
             )
             doubt = Doubt(f"the accepted solution {solution.name} gets {grade.judgement.code}", answers)
-            return attrs.evolve(rubric, warnings=(*rubric.warnings, doubt))
+            return rubric.with_warnings(doubt)
     return rubric
 
 
@@ -155,19 +153,11 @@ def _calibrate(
     if shortfalls := find_shortfalls(runtimes, {"cpu_s": limit_s}):
         raise ConfigError(*shortfalls, f"the time limit is {origin}: {remedy}")
     warning = f"The package states no time limit, so it is {limit_s:g} s ({origin}): {remedy}"
-    limits = {**rubric.limits, "cpu_s": limit_s}
-    return attrs.evolve(rubric, limits=limits, warnings=(*rubric.warnings, warning)), accepted
-
-
-# Chooses the limits of a package's runs, and verifies that the cluster allows them.
+    return attrs.evolve(rubric, limits={**rubric.limits, "cpu_s": limit_s}).with_warnings(warning), accepted
 
 
 def choose_limits(problem: ContestProblem, settings: Settings, runtimes: Runtimes) -> dict[str, float]:
-    """Return the `limits` of requests; `cpu_s` is missing if nobody states it.
-
-    Raises:
-        ConfigError: the cluster allows less than the package needs.
-    """
+    """Return the `limits` of requests, which the cluster must allow; `cpu_s` only if somebody states it."""
     maximum = runtimes.limits_max or runtimes.limits
     stated = problem.limits
     limits: dict[str, float] = {

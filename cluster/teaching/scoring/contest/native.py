@@ -23,7 +23,6 @@ from msgspec.structs import replace
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.limits import MIB
 from cluster.teaching.scoring.contest.programs import language_of
-from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.problem import Limits, ProblemTest, Validator
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.responses import CaseResult
@@ -152,9 +151,8 @@ class NativeValidator:
             def decide() -> Validation:
                 with suppress(subprocess.TimeoutExpired):
                     process.communicate(timeout=self._limits.validation_s * WALL_FACTOR)
-                return self._interpret(
-                    _Exit(process.returncode, "", _read_start(stderr)), folder / "feedback"
-                )
+                done = _Exit(process.returncode, "", _read_start(stderr))
+                return self._interpret(done, folder / "feedback")
 
             with suppress(BrokenPipeError), process:
                 try:
@@ -169,12 +167,9 @@ class NativeValidator:
             data = Path(name, "data")
             feedback = Path(name, "feedback")
             feedback.mkdir()
-            for target, file in (
-                ("input", test.input),
-                ("answer", test.answer),
-                ("output", File.of("", output)),
-            ):
-                _write(data / target, file.stream())
+            _write(data / "input", test.input.stream())
+            _write(data / "answer", test.answer.stream())
+            _write(data / "output", [output])
             arguments = {
                 "icpc": ["/data/input", "/data/answer", "/feedback/", *test.flags],
                 "testlib": ["/data/input", "/data/output", "/data/answer"],
@@ -221,10 +216,10 @@ class NativeValidator:
         mounts: Sequence[str],
         cwd: str,
         limits: Limits,
-        stdin: Path | None = None,
+        stdin: Path = Path(os.devnull),
     ) -> _Exit:
         with (
-            (stdin or Path(os.devnull)).open("rb") as source,
+            stdin.open("rb") as source,
             tempfile.TemporaryFile(dir=self._folder) as stdout,
             tempfile.TemporaryFile(dir=self._folder) as stderr,
         ):

@@ -28,11 +28,7 @@ def language_of(name: str) -> str:
 
 
 def read_validator(path: str, files: Mapping[str, File], convention: Convention) -> Validator:
-    """Return a validator with its language.
-
-    Raises:
-        ConfigError: its language is not supported, or is ambiguous.
-    """
+    """Return a validator with its language, or raise `ConfigError` if that is unsupported or ambiguous."""
     if "build" in files or "run" in files:
         return Validator(path, files, "script", convention)
     sources = [name for name in files if language_of(name)]

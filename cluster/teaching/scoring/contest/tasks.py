@@ -38,18 +38,19 @@ from cluster.api.uploads import PART_BYTES
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import ENDING, expected_path, find_main_classes
+from cluster.source.java_text import ENDING, expected_path
 from cluster.teaching.scoring.contest.interaction import Interaction
 from cluster.teaching.scoring.contest.native import NativeValidator
 from cluster.teaching.scoring.contest.review import TIME_MARGIN, Review
-from cluster.teaching.scoring.files.contents import source_text
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.problem import ContestProblem, ProblemTest
 from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points.java_names import collect_main_classes
 from cluster.teaching.scoring.points.rubric import may_share_jvm
 from cluster.teaching.scoring.tasks.options import choose_comparison, choose_java
 from cluster.teaching.scoring.tasks.task import NAME_MAX, Task, encode_unnamed, hash_json, select_sources
+from cluster.text_files import decode_source
 
 LAUNCHER = "JavaclusterFileLauncher"
 
@@ -131,8 +132,7 @@ class Tasks:
         native = [{n: _hash_parts(f) for n, f in each.files.items()} for each in problem.native_validators]
         self._identity = hash_json([environment.identity, native])
         jars = {
-            name: cast(DataAsked, self.parts.add(File.of(name, data)))
-            for name, data in assignment.jars.items()
+            name: cast(DataAsked, self.parts.add(File.of(name, jar))) for name, jar in assignment.jars.items()
         }
         self._common = RunRequest(
             java=choose_java(environment),
@@ -171,8 +171,7 @@ class Tasks:
         uses_files = problem.input_file or problem.output_file
         main_class = self._settings.common_main_class or main_class or _choose_main_class(provided)
         if uses_files and (main_class := main_class or _choose_main_class(contents.sources)):
-            launcher = _write_launcher(main_class, problem.input_file, problem.output_file)
-            files[LAUNCHER + ENDING] = launcher
+            files[LAUNCHER + ENDING] = _write_launcher(main_class, problem.input_file, problem.output_file)
             main_class = LAUNCHER
         return Program(files, main_class, self._may_share_jvm and not is_timed, uploads, time_limit_s)
 
@@ -240,7 +239,7 @@ class Tasks:
         encoded: dict[str, Content] = {}
         for name, file in files.items():
             if sources and name.endswith(ENDING):
-                text = source_text(name, file.read(), [])
+                text = decode_source(file.read()).text
                 encoded[expected_path(read_declarations(text), name)] = text
             else:
                 encoded[name] = cast(Content, self.parts.add(file))  # a gateway refuses several parts
@@ -274,7 +273,7 @@ class Tasks:
 
 def _choose_main_class(sources: Mapping[str, str]) -> str:
     """Return the class with `main`; empty if there is none."""
-    classes = [name for text in sources.values() for name in find_main_classes(text)]
+    classes = collect_main_classes(sources.values())
     public = {each.qualify(each.public) for each in map(read_declarations, sources.values())}
     for candidates in (classes, [*{"Main", "grader"}.intersection(classes)], [*public.intersection(classes)]):
         if len(candidates) == 1:
@@ -284,20 +283,14 @@ def _choose_main_class(sources: Mapping[str, str]) -> str:
     return ""
 
 
-# Connects a program that reads and writes named files to the input and output of a test.
-
-
 def _write_launcher(main_class: str, input_file: str, output_file: str) -> str:
-    """Return the source of a class that starts `main_class`. An empty name keeps the standard stream."""
+    """Return a class that starts `main_class` with files as input and output. An empty name is no file."""
     literals = {"main": main_class, "input": input_file, "output": output_file}
     return _SOURCE % {"launcher": LAUNCHER, **{key: json.dumps(text) for key, text in literals.items()}}
 
 
-# Turns the files of a package into request fields. Large files are uploaded in parts, read on demand.
-
-
 class Parts(Mapping[str, bytes]):
-    """Uploads by their hashes. Only the part that is asked for is in memory."""
+    """The parts of large files by their hashes, as uploads. Only the one that is asked for is in memory."""
 
     def __init__(self) -> None:
         self._places: dict[str, tuple[File, int]] = {}
@@ -319,7 +312,6 @@ class Parts(Mapping[str, bytes]):
         return sum(min(PART_BYTES, file.size - offset) for file, offset in self._places.values())
 
     def __getitem__(self, digest: str) -> bytes:
-        """Read a part."""
         file, offset = self._places[digest]
         return next(file.stream(PART_BYTES, offset), b"")
 
@@ -328,11 +320,9 @@ class Parts(Mapping[str, bytes]):
         return digest in self._places
 
     def __iter__(self) -> Iterator[str]:
-        """Iterate over the hashes."""
         return iter(self._places)
 
     def __len__(self) -> int:
-        """Return the number of parts."""
         return len(self._places)
 
 

@@ -194,6 +194,14 @@ def without_generated(tree: Tree) -> Tree:
     return [file for file in tree if not file.name.lower().endswith((*_GENERATED_SUFFIXES, "/"))]
 
 
+def group_by_top(tree: Tree) -> dict[str, list[Entry]]:
+    """Group files by the first part of their names."""
+    top: dict[str, list[Entry]] = {}
+    for file in tree:
+        top.setdefault(file.name.partition("/")[0], []).append(file)
+    return top
+
+
 def files_of(tree: Tree) -> Tree:
     """Drop empty folders."""
     return [file for file in tree if not file.name.endswith("/")]

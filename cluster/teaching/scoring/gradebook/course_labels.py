@@ -15,9 +15,8 @@ SHORT_ID = 8
 def label_courses(courses: Sequence[Course | ExerciseCourse]) -> dict[str, str]:
     """Return each course's name by its id. A missing or repeated name gets the first digits of the id."""
     counts = Counter(each.name for each in courses)
+    unique = {name for name, count in counts.items() if name and count == 1}
     return {
-        each.id: each.name
-        if each.name and counts[each.name] == 1
-        else f"{each.name} [{each.id[:SHORT_ID]}]".lstrip()
+        each.id: each.name if each.name in unique else f"{each.name} [{each.id[:SHORT_ID]}]".lstrip()
         for each in courses
     }

@@ -97,10 +97,8 @@ def _add_parts(table: Table, students: Sequence[Student]) -> Table:
     if names:
         table[0] += ["Points: Tests", *(f"Points: {name}" for name in names)]
         for row, student in zip(table[1:], students, strict=True):
-            row += [
-                None if student.tests is msgspec.UNSET else student.tests,
-                *map((student.marks or {}).get, names),
-            ]
+            row.append(None if student.tests is msgspec.UNSET else student.tests)
+            row += map((student.marks or {}).get, names)
     return table
 
 
@@ -122,9 +120,8 @@ def tabulate_term(term: CourseTable) -> Table:
         points, total = scale_scores(student.scores, term.exercises)
         unmarked = student.unmarked or ()
         cells = ("unmarked" if at in unmarked else each for at, each in enumerate(points))
-        table.append(
-            [student.id, student.name, course, *cells, None if student.in_doubt or unmarked else total]
-        )
+        is_final = not (student.in_doubt or unmarked)
+        table.append([student.id, student.name, course, *cells, total if is_final else None])
     return table
 
 

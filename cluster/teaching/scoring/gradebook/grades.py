@@ -23,9 +23,8 @@ def compute_grade(
     """
     counted = _select_counted(attempts, rules)
     if manual is not None:
-        return StudentGrade(
-            manual.points, manual.points_max, counted.number if counted else None, manual=True
-        )
+        number = counted.number if counted else None
+        return StudentGrade(manual.points, manual.points_max, number, manual=True)
     return _score(counted, rules) if counted and not list_in_doubt(attempts, rules) else None
 
 
@@ -47,9 +46,8 @@ def scale_attempt(attempt: AttemptSummary, maximum: float) -> AttemptSummary:
     """Return a graded attempt with its points out of another maximum."""
     if attempt.status != "graded" or attempt.points_max == maximum:
         return attempt
-    points, kept = (
-        each and scale_points(each, attempt.points_max, maximum) for each in (attempt.points, attempt.kept)
-    )
+    points = attempt.points and scale_points(attempt.points, attempt.points_max, maximum)
+    kept = attempt.kept and scale_points(attempt.kept, attempt.points_max, maximum)
     return replace(attempt, points=points, points_max=maximum, kept=kept)
 
 
@@ -120,11 +118,8 @@ def _select_counted(attempts: Sequence[AttemptSummary], rules: Rules) -> Attempt
     graded = _list_graded(attempts)
     if rules.counts == "last":
         return max(graded, key=lambda each: each.number, default=None)
-    return max(
-        graded,
-        key=lambda each: (_compute_share(each, rules), not is_late(each, rules), each.number),
-        default=None,
-    )
+    graded.sort(key=lambda each: (_compute_share(each, rules), not is_late(each, rules), each.number))
+    return graded[-1] if graded else None
 
 
 def _compute_share(attempt: AttemptSummary, rules: Rules) -> float:
@@ -140,6 +135,5 @@ def _score(attempt: AttemptSummary, rules: Rules) -> StudentGrade:
         reduced = min(round(points * (100 - rules.late_penalty) / 100, _DECIMALS), points)
         penalty = round(points - reduced, _DECIMALS)
         points = reduced
-    return StudentGrade(
-        points, attempt.points_max or 0.0, attempt.number, penalty, kept=attempt.kept is not None
-    )
+    is_kept = attempt.kept is not None
+    return StudentGrade(points, attempt.points_max or 0.0, attempt.number, penalty, kept=is_kept)

@@ -1,4 +1,4 @@
-"""Grades one submission: the teacher's tests and the other parts run at the same time."""
+"""Verifies the further parts of an assignment, and grades a submission with them and the teacher's tests."""
 
 from __future__ import annotations
 
@@ -19,20 +19,22 @@ from cluster.teaching.scoring.model.assignment import Environment, Role
 from cluster.teaching.scoring.model.doubts import Doubt
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.parts.faulty import scorer as own_tests
 from cluster.teaching.scoring.parts.faulty.suite import read_suite
-from cluster.teaching.scoring.parts.registry import create_scorers
+from cluster.teaching.scoring.parts.faulty.verification import verify as verify_faulty
 from cluster.teaching.scoring.parts.rules import code_rules
+from cluster.teaching.scoring.parts.style import scorer as style
 from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.given_files import GivenFiles, doubt_refusal
 from cluster.teaching.scoring.points.grades import Grade, add_parts, split_errors, ungraded
 from cluster.teaching.scoring.points.guesses import review_failures
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
+from cluster.teaching.scoring.points.java_names import strip_package
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.scorer import grade_submission, score_unsealed
 from cluster.teaching.scoring.points.source_roles import find_test_words
-from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking
 from cluster.teaching.scoring.tasks.data_trials import doubt_data
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
@@ -53,19 +55,20 @@ class SubmissionGrader:
             for source in rubric.assignment.select(Role.TEST):
                 self._test_versions.setdefault(source.name, set()).add(fingerprint(source.text))
         assignment = rubric.assignment
-        self._given = (
-            GivenFiles(assignment) if rubric.policy.is_protected and assignment.shown is None else None
-        )
+        guards_files = rubric.policy.is_protected and assignment.shown is None
+        self._given = GivenFiles(assignment) if guards_files else None
         omitted = list_unit_helpers(assignment) if assignment.cases and assignment.shown is None else ()
         self._omitted = list_classes(source.text for source in assignment.sources if source.name in omitted)
-        mains = (each.launch.main_class if each.launch else each.main_class for each in assignment.cases)
-        self._started = {name.rpartition(".")[2] for name in (assignment.settings.common_main_class, *mains)}
+        mains = (assignment.settings.common_main_class, *map(assignment.get_main_class, assignment.cases))
+        self._started = set(map(strip_package, mains))
         self._test_words = find_test_words(assignment)
-        self._scorers = create_scorers(rubric, environment)
+        # These parts run beside the teacher's tests. Code rules follow them, because they read their results.
+        # Several threads share a scorer, so it keeps nothing of a submission.
+        kinds: dict[str, Any] = {own_tests.NAME: own_tests.TestsScorer, style.NAME: style.StyleScorer}
+        self._scorers = [kind(rubric, environment) for name, kind in kinds.items() if name in rubric.parts]
         self._rules = code_rules.RuleScorer(rubric, environment) if code_rules.NAME in rubric.parts else None
 
     def grade(self, submission: Submission) -> Rounds[Grade]:
-        """Return the grade of a submission."""
         requests = self._requests
         rubric = self._rubric
         has_program = True
@@ -99,21 +102,16 @@ class SubmissionGrader:
             parts.append((yield from self._rules.score(contents, [*results, *compiled])))
         notes = (*submission.notes, *contents.notes, *notes)
         grade = grade_submission(rubric, self._environment, submission, notes, results)
-        grade = locate_timeouts(grade, rubric.assignment, contents.sources)
         grade = review_failures(rubric.assignment, grade, contents.sources)
         if unsealed := score_unsealed(rubric, submission, notes, results):
-            unsealed = locate_timeouts(unsealed, rubric.assignment, contents.sources)
             grade = attrs.evolve(
                 grade, unsealed=review_failures(rubric.assignment, unsealed, contents.sources)
             )
         if not has_program:  # the worker's notes would be about the placeholder
             grade = attrs.evolve(grade, notes=notes)
         changed_tests = self._find_changed_tests(submission, contents)
-        doubts = (
-            *contents.doubts,
-            *doubt_students_encoding(rubric.assignment, contents, grade),
-            *grade.doubts,
-        )
+        encoding = doubt_students_encoding(rubric.assignment, contents, grade)
+        doubts = (*contents.doubts, *encoding, *grade.doubts)
         if has_program and not submission.is_reference:
             doubts += tuple(self._doubt_violations(grade, contents, results))
             trials = [self._doubt_changes(grade, contents, results[0].opened_files if results else ())]
@@ -174,14 +172,25 @@ class SubmissionGrader:
         sources = dict(contents.sources)
         with suppress(JobError):  # the grade does not depend on these files
             sources |= read_test_folder(submission.files).sources
-        own = {name: text for name, text in sources.items() if name in self._test_versions}
-        differing = [name for name, text in own.items() if fingerprint(text) not in self._test_versions[name]]
-        return tuple(name for name in differing if not self._has_unchanged_copy(submission, name))
 
-    def _has_unchanged_copy(self, submission: Submission, name: str) -> bool:
-        """Whether a module has the teacher's version: the one that differs is another module's namesake."""
-        try:
-            copies = read_test_copies(submission.files, name)
-        except JobError:
-            return False
-        return any(fingerprint(text) in self._test_versions[name] for text in copies)
+        def is_changed(name: str) -> bool:
+            """A version that differs may be the namesake of a test that another module has unchanged."""
+            versions = self._test_versions[name]
+            if fingerprint(sources[name]) in versions:
+                return False
+            with suppress(JobError):
+                return versions.isdisjoint(map(fingerprint, read_test_copies(submission.files, name)))
+            return True
+
+        return tuple(name for name in sources if name in self._test_versions and is_changed(name))
+
+
+def verify_parts(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
+    """Return the rubric with the assignment's parts in `Rubric.parts`, and with warnings about them.
+
+    Raises:
+        ConfigError: a part is broken, and grades would be wrong without it.
+    """
+    for verify in (verify_faulty, style.verify, code_rules.verify):
+        rubric = yield from verify(rubric, environment)
+    return rubric

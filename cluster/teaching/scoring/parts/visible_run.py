@@ -17,14 +17,14 @@ import attrs
 
 from cluster.errors import JobError
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import find_words
 from cluster.teaching.scoring.files.contents import contents_of
-from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.scorer import score
+from cluster.teaching.scoring.points.scorer import score_results
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.task import Task, select_sources
@@ -83,15 +83,14 @@ def _names_changed_class(rubric: Rubric, whole: Task, alone: Task) -> bool:
     complete = _select_test_sources(whole)
     visible = _select_test_sources(alone)
     supplied = [text for name, text in visible.items() if name not in rubric.assignment.tests]
-    program = [*supplied, *select_sources(alone.request.files).values()]
-    words = {word for text in program for word in find_words(text)}
+    words = collect_words([*supplied, *select_sources(alone.request.files).values()])
     changed = (text for name, text in complete.items() if visible.get(name) != text)
     return any(not words.isdisjoint(read_declarations(text).types) for text in changed)
 
 
 def _passes_visible_tests(rubric: Rubric, results: Sequence[ProgramOutcome]) -> bool:
     """Whether feedback lists each visible unit test as passed, given the results that decide the points."""
-    tests = score(rubric, Submission(Student(""), ()), results, ()).tests
+    tests = score_results(rubric, results).tests
     units = tests[: sum(item.unit is not None for item in rubric.items)]
     return bool(units) and all(test.passed for test in units if not test.hidden)
 

@@ -19,6 +19,7 @@ from cluster.teaching.scoring.points.java_names import collect_main_classes, str
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
 from cluster.teaching.scoring.points.scanners import explain_scanner
+from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.wire.hints import SEVERAL_MAINS
 
@@ -29,9 +30,10 @@ _WALL_SPARE_S = 0.2
 
 
 def review_failures(assignment: Assignment, grade: Grade, sources: Mapping[str, str]) -> Grade:
-    """Return a grade with its doubts, and with the causes that only the submission's sources show."""
+    """Return a grade with its doubts, and the places and causes that only the submission's sources show."""
+    located = locate_timeouts(grade, assignment, sources).tests
     tests = (
-        attrs.evolve(each, message=explain_scanner(each.message, each.stack, sources)) for each in grade.tests
+        attrs.evolve(each, message=explain_scanner(each.message, each.stack, sources)) for each in located
     )
     doubts = {doubt.cause: doubt for doubt in _list_doubts(assignment, grade, sources.values())}
     return attrs.evolve(grade, tests=tuple(tests), doubts=(*grade.doubts, *doubts.values()))

@@ -96,11 +96,7 @@ class Codec:
 
 
 def count_values(data: bytes) -> int:
-    """Return the number of values in some bytes, without creating them all.
-
-    Raises:
-        ConfigError: they are damaged, or have too many.
-    """
+    """Count the values in some bytes without creating them all. Too many or damage raise `ConfigError`."""
     count = 1
     waiting = [(msgspec.Raw(data), 0)]
     try:

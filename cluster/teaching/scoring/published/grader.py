@@ -141,35 +141,22 @@ class Grader:
         yield attrs.evolve(gated, unsealed=grade.unsealed, guarded_uses=grade.guarded_uses)
 
 
-# Decides what a student learns of a timeout while the other tests still run.
-#
-# The result will have the verdict of each test, so the fact of a timeout is no secret. Its line is given only
-# if the result could have it too: for a visible test, in a job without hidden unit tests.
-
-
 def disclose_timeout(rubric: Rubric, paths: Iterable[str], task: Task, timeout: TimedOutTest) -> str | None:
-    """Return the location that the student may see, which may be empty; None if nothing is to be said.
+    """Return the location of a timeout that a student learns at once, or empty; None if nothing is said.
+
+    The result will have the verdict of each test, so the fact of a timeout is no secret. Its line is given
+    only if the result could have it too: for a visible test, in a job without hidden unit tests.
 
     Args:
         paths: those of the submission's files.
-        task: the one whose job has reported the timeout.
     """
-    if not _is_graded(rubric, task):
+    # The result lacks the timeouts of a faulty version, and those of tests that follow a failure with `stop`.
+    stops = rubric.assignment.settings.stop or task.request.stop
+    if task.kind is TaskKind.OTHER and (stops or not task.tests):
         return None
     if not _is_public(rubric, task, timeout):
         return ""
     return find_own_line(timeout.stack, select_own_files(rubric.assignment, paths))
-
-
-def _is_graded(rubric: Rubric, task: Task) -> bool:
-    """Whether the result will show the timeouts of a task.
-
-    It does not show those of a faulty version, nor those of tests that follow a failure with `stop`.
-    """
-    if task.kind is not TaskKind.OTHER:
-        return True
-    stops = rubric.assignment.settings.stop or task.request.stop
-    return bool(task.tests) and not stops
 
 
 def _is_public(rubric: Rubric, task: Task, timeout: TimedOutTest) -> bool:

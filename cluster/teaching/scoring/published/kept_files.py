@@ -20,11 +20,7 @@ def keep_folder(version: Version, folder: Folder) -> Version:
 
 
 def read_kept_folder(content: bytes) -> Folder | None:
-    """Return the folder of a stored version; None if it has kept none.
-
-    Raises:
-        ConfigError: the version is damaged, or a newer release made it.
-    """
+    """Return the folder of a stored version; None if it has kept none. It raises as `decode_version` does."""
     kept = decode_version(content).kept_folder
     try:
         return msgspec.msgpack.decode(kept, type=Folder) if kept else None

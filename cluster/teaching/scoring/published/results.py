@@ -94,7 +94,7 @@ def describe_stages(grade: Grade) -> list[AttemptResult]:
 def _open(grade: Grade, visibilities: Collection[str]) -> Grade:
     """Give the tests of these visibilities their details, as Gradescope shows them."""
     tests = (
-        attrs.evolve(each, hidden=False) if each.visibility in visibilities else each for each in grade.tests
+        attrs.evolve(each, hidden=each.hidden and each.visibility not in visibilities) for each in grade.tests
     )
     return attrs.evolve(grade, tests=tuple(tests))
 
@@ -130,10 +130,8 @@ def _describe_tests(grade: Grade, *, reveal: bool) -> AttemptResult:
 
 def _describe_part(part: Part) -> GradedPart:
     findings = tuple(GradedFinding(each.file, each.line, each.message) for each in part.findings)
-    points = part.points or 0.0
-    return GradedPart(
-        part.name, points, part.points_max, not part.is_failure, part.summary, part.details, findings
-    )
+    points, passed = part.points or 0.0, not part.is_failure
+    return GradedPart(part.name, points, part.points_max, passed, part.summary, part.details, findings)
 
 
 def _describe_test(test: Test, *, is_hidden: bool, is_grouped: bool) -> GradedTest:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 import attrs
-import msgspec
 
 from cluster.api.exercises import TEXT_MAX
 from cluster.api.gradebook import Task
@@ -106,8 +105,7 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
         raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
     graded = {*assignment.list_unnamed(), *(file.project_path for file in assignment.data)}
     stripped = attrs.evolve(
-        assignment,
-        settings=msgspec.structs.replace(assignment.settings, language=""),
+        assignment.with_settings(language=""),
         solution=(),
         build_files=(),
         folder="",
@@ -141,20 +139,12 @@ def encode_version(version: Version) -> bytes:
 
 
 def measure_version(data: bytes) -> int:
-    """Return about the memory that the stored form takes when it is decoded.
-
-    Raises:
-        ConfigError: it is too complex to decode, or damaged.
-    """
+    """Return about the memory that the stored form takes decoded. It raises as `count_values` does."""
     return len(data) + (100 * count_values(data[len(_FORMAT) :]) if data.startswith(_FORMAT) else 0)
 
 
 def decode_version(data: bytes) -> Version:
-    """Read the stored form.
-
-    Raises:
-        ConfigError: it is none that this release knows.
-    """
+    """Read the stored form, or raise `ConfigError` if it is none that this release knows."""
     version = _CODEC.decode(data[len(_FORMAT) :]) if data.startswith(_FORMAT) else None
     if not isinstance(version, Version):
         raise ConfigError("it is no exercise, or a newer release made it")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from html import escape
 from typing import NamedTuple
 
@@ -40,6 +40,18 @@ _OTHER_HTML = re.compile(r"</([A-Za-z][\w-]*+)>|<([A-Za-z][\w-]*+)\s++[\w-]++=")
 _DIAGRAMS = frozenset({"mermaid", "plantuml", "puml", "geojson", "topojson", "stl"})
 """Languages of code blocks that GitHub or GitLab draw."""
 
+_REMOTE = (
+    "The statement's images from other hosts become links ({}): "
+    "to show one, save it in the assignment's folder"
+)
+_UNDESCRIBED = (
+    "The statement's images need a description for screen readers ({}): "
+    'write ![what it shows](FILE), or <img src="FILE" alt=""> for a decoration'
+)
+_DEAD = "Students can't follow the statement's links to {}: use a path, or https"
+_OTHER_TAGS = "The statement's HTML {} is shown as text: use Markdown, or remove it"
+_AS_CODE = "The statement's {} diagrams are shown as code: export them as images"
+
 _RENDERER = RendererHTML()
 
 
@@ -59,11 +71,7 @@ class Rendering(NamedTuple):
 
 
 def render_statement(markdown: str, attachments: Mapping[str, Attachment]) -> Rendering:
-    """Render a statement, given its public files by their paths.
-
-    Raises:
-        ConfigError: its links are too long.
-    """
+    """Render a statement, given its public files by their paths. Too long links raise `ConfigError`."""
     warnings: list[str] = []
     tokens, has_cut_table = parse_statement(remove_comments(markdown, warnings))
     inline = (each for token in tokens for each in token.children or ())
@@ -73,9 +81,8 @@ def render_statement(markdown: str, attachments: Mapping[str, Attachment]) -> Re
         warnings.append(f"The statement's tables have more than {CELLS_MAX} cells: further rows stay text")
     converter = _Converter(attachments)
     html = _RENDERER.render([converter.convert_block(each) for each in tokens], MARKDOWN.options, {})
-    return Rendering(
-        html, converter.paths, "\n".join(converter.texts), [*warnings, *converter.list_warnings()]
-    )
+    warnings += converter.list_warnings()
+    return Rendering(html, converter.paths, "\n".join(converter.texts), warnings)
 
 
 class _Converter:
@@ -85,30 +92,11 @@ class _Converter:
         self._attachments = attachments
         self.paths: dict[str, bool] = {}
         self.texts: list[str] = []
-        self._remote_images: set[str] = set()
-        self._undescribed_images: set[str] = set()
-        self._dead_links: set[str] = set()
-        self._other_tags: set[str] = set()
-        self._diagrams: set[str] = set()
+        self._unshown = {text: set[str]() for text in (_REMOTE, _UNDESCRIBED, _DEAD, _OTHER_TAGS, _AS_CODE)}
         self._open: set[str] = set()
 
-    def list_warnings(self) -> Iterator[str]:
-        if urls := sorted(self._remote_images):
-            yield (
-                f"The statement's images from other hosts become links ({abbreviate(urls)}): "
-                "to show one, save it in the assignment's folder"
-            )
-        if paths := sorted(self._undescribed_images):
-            yield (
-                f"The statement's images need a description for screen readers ({abbreviate(paths)}): "
-                'write ![what it shows](FILE), or <img src="FILE" alt=""> for a decoration'
-            )
-        if urls := sorted(self._dead_links):
-            yield f"Students can't follow the statement's links to {abbreviate(urls)}: use a path, or https"
-        if tags := sorted(f"<{name}>" for name in self._other_tags):
-            yield f"The statement's HTML {abbreviate(tags)} is shown as text: use Markdown, or remove it"
-        if languages := sorted(self._diagrams):
-            yield f"The statement's {abbreviate(languages)} diagrams are shown as code: export them as images"
+    def list_warnings(self) -> list[str]:
+        return [text.format(abbreviate(sorted(names))) for text, names in self._unshown.items() if names]
 
     def convert_block(self, token: Token) -> Token:
         language = token.info.strip().lower() if token.type == "fence" else ""
@@ -116,7 +104,7 @@ class _Converter:
             tex = token.content.strip().removeprefix(DISPLAY).removesuffix(DISPLAY)
             return _wrap(f"<p>{_format_formula(tex, is_display=True)}</p>\n")
         if language in _DIAGRAMS:
-            self._diagrams.add(language)
+            self._unshown[_AS_CODE].add(language)
         if token.type in {"fence", "code_block"}:
             self.texts.append(token.content)
         if token.children:
@@ -143,7 +131,9 @@ class _Converter:
         if "a" not in self._open:
             self.texts.append(token.content)
         if token.type == "text" and not self._open & {"code", "pre"}:
-            self._other_tags.update(end or start for end, start in _OTHER_HTML.findall(token.content))
+            self._unshown[_OTHER_TAGS].update(
+                f"<{end or start}>" for end, start in _OTHER_HTML.findall(token.content)
+            )
         return token
 
     def _format_tag(self, tag: Tag) -> str:
@@ -168,7 +158,7 @@ class _Converter:
         elif _LINKABLE.match(url):
             return {"href": url, **title}
         elif url:
-            self._dead_links.add(url[:100])
+            self._unshown[_DEAD].add(url[:100])
         return {}
 
     def _format_image(self, attributes: Mapping[str, str]) -> str:
@@ -179,18 +169,18 @@ class _Converter:
         layout = select_attributes(attributes)
         if _EMBEDDED_IMAGE.match(url):
             if "alt" not in attributes:
-                self._undescribed_images.add(f"{url[:30]}…")
+                self._unshown[_UNDESCRIBED].add(f"{url[:30]}…")
             return _format_start("img", {"src": url, "alt": attributes.get("alt", ""), **layout})
         is_badge = _BADGE.match(url)
         if path and not is_badge:
             self.paths[path] = True
             if "alt" not in attributes:
-                self._undescribed_images.add(path[:100])
+                self._unshown[_UNDESCRIBED].add(path[:100])
             if (attachment := self._attachments.get(path)) and attachment.image_type:
                 source = {"data-attachment": attachment.id, "data-type": attachment.image_type}
                 return _format_start("img", {**source, "alt": attributes.get("alt", description), **layout})
         elif url and not is_badge:
-            self._remote_images.add(url[:100])
+            self._unshown[_REMOTE].add(url[:100])
         text = f'<span class="absent-image">{escape(description)}</span>'
         if "a" in self._open or not _LINKABLE.match(url):
             return text

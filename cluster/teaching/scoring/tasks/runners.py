@@ -17,7 +17,8 @@ def find_runners(own: Mapping[str, str], test_classes: Set[str], used: Set[str])
     candidates = _select_candidates(own, test_classes)
     if not candidates or len(candidates) == len(own):  # a request needs a program
         return set()
-    return candidates.difference(find_used(own, used, any_package=True))
+    reached = find_used(own, used, any_package=True)
+    return candidates.difference(reached)
 
 
 def find_unstarted_runners(

@@ -66,7 +66,7 @@ def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept
     known = look_up_result(task, kept, fresh)
     if isinstance(known, ProgramOutcome):
         return replace(known, compilation=result.compilation)
-    cached = {number: run for number, key in enumerate(task.keys) if (run := _look_up_run(kept, key))}
+    cached = {at: each for at, key in enumerate(task.keys) if (each := _look_up_run(kept, key))}
     return _fill_runs(task, result, cached | fresh)
 
 

@@ -57,11 +57,7 @@ class _OutOfTime(Exception):
 
 
 def require_result(result: ProgramOutcome) -> None:
-    """Verify that a job finished, or that it expired because its tests timed out.
-
-    Raises:
-        Unfinished: it did not.
-    """
+    """Raise `Unfinished` unless a job finished, or expired because its tests timed out."""
     has_timed_out = any(each.verdict == Verdict.TIME_LIMIT for each in result.unit_tests)
     is_slow = result.verdict == Verdict.EXPIRED and has_timed_out
     if result.verdict in INCONCLUSIVE and not is_slow:
@@ -106,11 +102,7 @@ class Detection:
         self.is_out_of_time = False
 
     def run(self, names: Sequence[str]) -> Rounds[None]:
-        """Run the faulty versions with these names.
-
-        Raises:
-            Unfinished: the cluster did not finish a job.
-        """
+        """Run the faulty versions with these names. It raises as `require_result` does."""
         groups = yield from run_shared(self._versions, self._suite, names)
         agreeing = [group for group in groups if not self._is_contradictory(group)]
         for group in agreeing:
@@ -170,9 +162,8 @@ class Detection:
             for number in range(1, count + 1)
         ]
         # In an order that students can't predict: a test may fail from a certain time on.
-        tasks = sorted(
-            zip(self._versions.build_tasks(suite, runs), runs, strict=True), key=lambda e: e[0].key
-        )
+        tasks = list(zip(self._versions.build_tasks(suite, runs), runs, strict=True))
+        tasks.sort(key=lambda each: each[0].key)
         for start in range(0, len(tasks), _RUNS_AT_ONCE):
             if self._time_s > TIME_MAX_S:
                 raise _OutOfTime

@@ -12,14 +12,15 @@ from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import is_document
 from cluster.source.declarations import Declarations, find_identifiers, read_declarations
-from cluster.source.java_text import ENDING, find_words
+from cluster.source.java_text import ENDING
 from cluster.source.junit_source import declares_tests
-from cluster.teaching.scoring.files.contents import contents_of, source_text
+from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import STARTER_TEST, FaultyVersion, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FaultySettings, Settings
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.source_roles import find_reachable
 
 FOLDER = "faulty"
@@ -48,32 +49,27 @@ def find_versions(files: Mapping[str, Entry], solution: Tree, settings: Settings
         return {}
     own = _read_declarations(files[path] for path in paths)
     others = _read_declarations([*solution, *(file for path, file in files.items() if path not in paths)])
-    names = {
-        name for each in own if each.package.lower().partition(".")[0] != FOLDER for name in each.names()
-    }
+    names = {name for each in own if not _is_in_package(each) for name in each.names()}
     return versions if any(names & each.names() for each in others) else {}
 
 
 def check_unread(files: Mapping[str, Entry]) -> list[Doubt]:
     """Doubt sources in the folder that are neither part of a version nor of a package of that name."""
-    unread = [
-        path
-        for path, file in files.items()
-        if path.lower().startswith(f"{FOLDER}/")
-        and any(each.package.lower().partition(".")[0] != FOLDER for each in _read_declarations([file]))
-    ]
-    answers = (
-        Answer(
-            f"Give each version a folder `{FOLDER}/NAME`, with a class that the folder `solution` has too"
-        ),
-        Answer("They are no versions", {"leave_out": [FOLDER]}),
+    inside = (file for path, file in files.items() if path.lower().startswith(f"{FOLDER}/"))
+    unread = [file.name for file in inside if not all(map(_is_in_package, _read_declarations([file])))]
+    move = Answer(
+        f"Give each version a folder `{FOLDER}/NAME`, with a class that the folder `solution` has too"
     )
+    answers = (move, Answer("They are no versions", {"leave_out": [FOLDER]}))
     return [Doubt(f"{abbreviate(unread)}: no faulty version is read from there", answers)] if unread else []
 
 
+def _is_in_package(source: Declarations) -> bool:
+    return source.package.lower().partition(".")[0] == FOLDER
+
+
 def _read_declarations(files: Iterable[Entry]) -> list[Declarations]:
-    sources = (file for file in files if file.name.endswith(ENDING))
-    return [read_declarations(source_text(file.name, file.read(), [])) for file in sources]
+    return [read_declarations(file.read_source()) for file in files if file.name.endswith(ENDING)]
 
 
 def read_versions(
@@ -121,7 +117,7 @@ def mark_starter_tests(sources: Sequence[SourceFile], settings: Settings) -> tup
     """Leave to students the test classes under `student_files`, and those without a test method."""
     named = [each for each in sources if each.role is Role.TEST and _is_listed(each, settings)]
     tests = [each for each in sources if each.role is Role.TEST and each not in named]
-    used = find_reachable(sources, {word for each in tests for word in find_words(each.text)})
+    used = find_reachable(sources, collect_words(each.text for each in tests))
     empty = [
         each
         for each in sources

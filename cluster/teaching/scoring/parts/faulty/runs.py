@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 
 import attrs
 from msgspec.structs import replace
@@ -69,8 +70,7 @@ _TIMED_METHODS = " ".join(f"private void test{number}() {{ }}" for number in ran
 _ERROR = re.compile(r"([^\n:]+\.java):(\d+): error: ([^\n]*)")
 
 
-@attrs.frozen
-class CompileError:
+class CompileError(NamedTuple):
     """An error of javac, with the first line of its message."""
 
     file: str
@@ -80,8 +80,7 @@ class CompileError:
 
 def list_errors(result: ProgramOutcome) -> list[CompileError]:
     """Return the compile errors of a result."""
-    messages = split_messages(result.compilation.text if result.compilation else "")
-    matches = (_ERROR.match(text) for _file, text in messages)
+    matches = (_ERROR.match(text) for _file, text in split_messages(result.compiler_text))
     return [CompileError(found[1], int(found[2]), found[3]) for found in matches if found]
 
 
@@ -104,7 +103,7 @@ def index_tests(result: ProgramOutcome, suite: Suite) -> dict[TestName, UnitResu
 
 def apply_changes(sources: Mapping[str, str], changes: Mapping[str, str]) -> dict[str, str]:
     """Return the sources with others in place of those that have the same file name or the same classes."""
-    names = {name for text in changes.values() for name in read_declarations(text).names()}
+    names = list_classes(changes.values())
     kept = {name: text for name, text in sources.items() if names.isdisjoint(read_declarations(text).names())}
     return {**kept, **changes}
 

@@ -146,15 +146,12 @@ class TestsScorer:
         report.findings += [whole.remark(each, "does not count: the assignment has it") for each in copies]
         if whole.sources and not whole.classes:
             files = abbreviate([*whole.sources])
-            raise _SuiteRejected(
-                f"no test was found in {files}: look for a syntax error, such as an unclosed string"
-            )
+            remedy = "look for a syntax error, such as an unclosed string"
+            raise _SuiteRejected(f"no test was found in {files}: {remedy}")
         if not suite.classes:
             raise _SuiteRejected("there is no JUnit test of your own")
-        if len(suite.classes) >= CLASSES_MAX:
-            raise _SuiteRejected(
-                f"there are {len(suite.classes)} test classes: the limit is {CLASSES_MAX - 1}"
-            )
+        if (count := len(suite.classes)) >= CLASSES_MAX:
+            raise _SuiteRejected(f"there are {count} test classes: the limit is {CLASSES_MAX - 1}")
         words = self._words.union(*map(find_identifiers, suite.sources.values()))
         allowed = {each.rpartition(".")[2] for each in self._allowed}
         refused = [
@@ -201,11 +198,9 @@ class TestsScorer:
         if detection.is_out_of_time:
             report.details.append("The tests took too long for all runs: write fewer or faster ones")
         # Tests that assert several answers for one input have a wrong one that accepts what the others catch.
-        if accepted := {name for name in detection.caught if wrong & detection.passing[name]}:
-            report.details.append(
-                f"Not caught, because a wrong test passes with it: {', '.join(sorted(accepted))}"
-            )
-        return detection.caught - accepted
+        if accepted := sorted(name for name in detection.caught if wrong & detection.passing[name]):
+            report.details.append(f"Not caught, because a wrong test passes with it: {', '.join(accepted)}")
+        return detection.caught.difference(accepted)
 
     def _report_wrong(
         self, suite: Suite, remarks: Mapping[TestName, str], wrong: set[TestName], report: _Report

@@ -10,6 +10,7 @@ import math
 from collections.abc import Sequence
 
 import attrs
+from msgspec.structs import replace
 
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.parts.faulty.repeats import plan_shuffled
@@ -57,12 +58,8 @@ def _run_group(versions: Versions, suite: Suite, faulty: Sequence[str]) -> Round
         variants = dict(zip(names, result.variants, strict=True))
         statuses = {each.status for each in result.variants}
         if statuses == {VariantStatus.STABLE}:
-            return Group(
-                {
-                    name: ProgramOutcome(Verdict.OK, unit_tests=each.tests, left_out=result.left_out)
-                    for name, each in variants.items()
-                }
-            )
+            passed = ProgramOutcome(Verdict.OK, left_out=result.left_out)
+            return Group({name: replace(passed, unit_tests=each.tests) for name, each in variants.items()})
         if statuses <= _DECIDED:
             return Group(is_unstable=True)
         names = [name for name in names if variants[name].status != VariantStatus.UNDECIDED]

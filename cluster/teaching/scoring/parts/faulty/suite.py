@@ -18,6 +18,7 @@ from cluster.teaching.scoring.files.contents import read_test_folder
 from cluster.teaching.scoring.model.files import Tree
 from cluster.teaching.scoring.model.part import Finding
 from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.points.java_names import get_top_level_name
 
 TestName = tuple[str, str]
 """A test's class without its package, which the worker may change, and its method without parameters."""
@@ -59,7 +60,6 @@ class Suite:
 
 
 def create_suite(sources: Mapping[str, str], data: Mapping[str, bytes]) -> Suite:
-    """Return the suite of these files."""
     outline = Outline(sources.values())
     places: dict[TestName, tuple[str, int]] = {}
     lines = _find_lines(sources, outline)
@@ -136,9 +136,7 @@ def read_suite(files: Tree, program: Contents, supplied: Collection[str]) -> Sui
     sources = {**program.sources, **tests.sources}
     types = {name: read_declarations(text).types for name, text in sources.items()}
     own = {name: text for name, text in sources.items() if not any(each in supplied for each in types[name])}
-    tested = {
-        name_test(each.test_class, "")[0].partition("$")[0] for each in Outline(own.values()).list_tests()
-    }
+    tested = {get_top_level_name(each.test_class) for each in Outline(own.values()).list_tests()}
     # A syntax error may hide a file's tests from the outline, and the student must learn of it.
     roots = [name for name in own if tested.intersection(types[name]) or has_test_mark(strip_code(own[name]))]
     needed = SourceIndex(own, any_package=True).find_used(roots=roots)

@@ -25,10 +25,9 @@ from cluster.api.schemas import UsesAsked
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, is_document
-from cluster.source.declarations import read_declarations
+from cluster.source.declarations import list_classes
 from cluster.source.flattening import split_tokens
-from cluster.source.java_text import find_words
-from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import (
     IN_TEST_FOLDER,
     STARTER_TEST,
@@ -50,6 +49,7 @@ from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions, apply_
 from cluster.teaching.scoring.parts.faulty.scorer import NAME, WRONG_TESTS, TestsScorer
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, read_suite
 from cluster.teaching.scoring.points.helper_classes import list_unneeded_helpers
+from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import find_reachable
@@ -71,7 +71,7 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     assignment = rubric.assignment
     if not assignment.faulty:
         return rubric
-    solution = contents_of(assignment.solution, modules=dict.fromkeys(assignment.modules, ()))
+    solution = read_project(assignment.solution, assignment)
     correct = _assemble(rubric, solution)
     assignment = attrs.evolve(assignment, correct=correct)
     problems = yield from _find_problems(assignment, correct, environment)
@@ -80,24 +80,21 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     if not faulty and not rubric.items:
         lines = (f"{path}: it {text}" for path, text in unusable.items())
         raise ConfigError("no faulty version is usable, so nothing is graded:", *lines)
-    warnings: list[Notice] = [
-        Doubt(
-            f"{path} gives no points: it {text}",
-            (confirm(f"{path} is unusable", "Grade without it", Omission), Answer("Correct that version")),
-        )
-        for path, text in unusable.items()
-    ]
+    warnings: list[Notice] = []
+    for path, text in unusable.items():
+        omit = confirm(f"{path} is unusable", "Grade without it", Omission)
+        warnings.append(Doubt(f"{path} gives no points: it {text}", (omit, Answer("Correct that version"))))
     own = assignment.settings.faulty or FaultySettings()
     if own.wrong_tests is UNSET:  # an exercise stores the limit, so that every gateway applies the same
         own = replace(own, wrong_tests=WRONG_TESTS)
-    assignment = attrs.evolve(assignment, faulty=faulty, settings=replace(assignment.settings, faulty=own))
+    assignment = attrs.evolve(assignment, faulty=faulty).with_settings(faulty=own)
     rubric = attrs.evolve(rubric, assignment=assignment)
     if faulty:
         rubric = attrs.evolve(rubric, parts={**rubric.parts, NAME: sum(each.points for each in faulty)})
         warnings += yield from _check_allowed(assignment, environment)
         warnings += yield from _try_own_tests(rubric, environment, solution)
         warnings += yield from _try_public_tests(rubric, environment)
-    return attrs.evolve(rubric, warnings=(*rubric.warnings, *warnings))
+    return rubric.with_warnings(*warnings)
 
 
 def _assemble(rubric: Rubric, solution: Contents) -> ProvidedFiles:
@@ -120,8 +117,10 @@ def _select_sources(assignment: Assignment, solution: Contents) -> dict[str, str
         if each.role is not Role.TEST and each.reason != STARTER_TEST and each.name not in helpers
     ]
     if assignment.tests:  # without tests of the teacher, no class can be meant only for them
-        words = {word for text in (*solved.values(), *faults) for word in find_words(text)}
-        allowed = [*find_reachable(supplied, words), *find_given(assignment)]
+        allowed = [
+            *find_reachable(supplied, collect_words([*solved.values(), *faults])),
+            *find_given(assignment),
+        ]
         supplied = [e for e in supplied if e in allowed or matches_pattern(e.path, assignment.shown or ())]
     return apply_changes({each.name: each.text for each in supplied}, solved)
 
@@ -161,8 +160,7 @@ def _find_problems(
 
 def _compare(correct: Mapping[str, str], version: FaultyVersion) -> str:
     """Return why no test can tell a version from the solution; empty if its code differs."""
-    classes = {name for text in correct.values() for name in read_declarations(text).names()}
-    if all(classes.isdisjoint(read_declarations(text).names()) for text in version.sources.values()):
+    if list_classes(correct.values()).isdisjoint(list_classes(version.sources.values())):
         return "replaces no class of the solution: check the names of its classes and their package"
     changed = apply_changes(correct, version.sources)
     if {*map(split_tokens, changed.values())} == {*map(split_tokens, correct.values())}:
@@ -219,9 +217,8 @@ def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents)
     lines = [part.trouble or part.summary, *part.details, *(each.describe() for each in part.findings[:3])]
     missed = abbreviate([each.name for each in rubric.assignment.faulty if each.name not in caught])
     answers = (confirm(f"tests can catch {missed}", "Other tests can"), Answer("Correct or remove them"))
-    return [
-        Doubt(f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}", answers)
-    ]
+    cause = f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}"
+    return [Doubt(cause, answers)]
 
 
 def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:

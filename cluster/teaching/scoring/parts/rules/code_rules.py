@@ -15,7 +15,7 @@ from cluster.api.protection import is_covered
 from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, UsesAsked
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
-from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
@@ -60,11 +60,8 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     if not rubric.items:
         raise SettingError("rules", "they apply to the code that your tests run: add tests, or remove them")
     scorer = RuleScorer(rubric, environment)
-    modules = dict.fromkeys(assignment.modules, ())
-    own = {
-        "solution": contents_of(assignment.solution, modules=modules) if assignment.solution else None,
-        "starter code": starter_of(assignment),
-    }
+    solution = read_project(assignment.solution, assignment) if assignment.solution else None
+    own = {"solution": solution, "starter code": starter_of(assignment)}
     programs = {name: each for name, each in own.items() if each} or {"empty submission": EMPTY}
     scans = yield from gather([scorer.check(each) for each in programs.values()])
     if isinstance(first := scans[0], ProgramOutcome):
@@ -74,11 +71,8 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
         part = scorer.judge(scan)
         cause = f"the {name} breaks a rule: {abbreviate([each.describe() for each in part.findings])}"
         if part.is_failure and scan is first:  # a solution shows that students can do without
-            answers = (
-                Answer("Correct `rules`"),
-                confirm(f"the {name} breaks a rule", "Students must keep it"),
-            )
-            warnings.append(Doubt(cause, answers))
+            keep = confirm(f"the {name} breaks a rule", "Students must keep it")
+            warnings.append(Doubt(cause, (Answer("Correct `rules`"), keep)))
         elif part.findings:
             warnings.append(cause)
     return attrs.evolve(rubric, parts={**rubric.parts, NAME: 0.0}, warnings=(*rubric.warnings, *warnings))
@@ -86,8 +80,7 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
 
 def _check_names(rules: Sequence[RuleSettings], remarks: Sequence[ApiRemark]) -> Iterator[str]:
     """Yield a warning for each forbidden name that is easy to evade."""
-    wrong = [each for each in remarks if each.kind in _PROBLEMS]
-    if wrong:
+    if wrong := [each for each in remarks if each.kind in _PROBLEMS]:
         raise SettingError("rules", *(f"`{each.api}` {_PROBLEMS[each.kind]}" for each in wrong))
     forbidden = [name for rule in rules for name in rule.forbidden]
     for each in remarks:
@@ -118,16 +111,13 @@ class RuleScorer:
         # The first job has the hidden tests. The lines that compile only there could spell their constants.
         visible = merge_uses([each.public_uses or each.uses for each in results[1:]])
         shown = self.judge(visible) if visible else part
-        return attrs.evolve(
-            part, findings=shown.findings, summary=shown.summary if shown.findings else _HIDDEN
-        )
+        summary = shown.summary if shown.findings else _HIDDEN
+        return attrs.evolve(part, findings=shown.findings, summary=summary)
 
     def check(self, contents: Contents) -> Rounds[_Scan]:
         """Return the uses in a program of the teacher's, with remarks on the names of the rules."""
         tasks = self._list_tasks(contents)
-        checks = [
-            self._add_check(task, task.request.uses) for task in tasks if task.request.uses is not UNSET
-        ]
+        checks = [self._add_check(task, uses) for task in tasks if (uses := task.request.uses) is not UNSET]
         return (yield from self._read(contents, (yield checks) if checks else ()))
 
     def judge(self, scan: _Scan) -> Part:
@@ -136,12 +126,9 @@ class RuleScorer:
             trouble = scan.message or scan.verdict
             return Part(NAME, None, 0.0, "not checked", trouble=trouble, job_verdict=scan.verdict)
         findings: dict[tuple[str, int, str], Finding] = {}
-        broken = []
-        for rule in self._rules:
-            uses = [use for use in scan.found if _breaks(use, rule)]
-            if uses:
-                broken.append(rule)
-            for use in uses:
+        broken = [rule for rule in self._rules if any(_breaks(use, rule) for use in scan.found)]
+        for rule in broken:
+            for use in (each for each in scan.found if _breaks(each, rule)):
                 # One finding for each line and name: a forbidden class is named without its members.
                 api = _name_target(use) if use.api.endswith(f".{use.member}") else use.owner
                 message = ": ".join(filter(None, (f"{api} is not allowed", rule.message)))

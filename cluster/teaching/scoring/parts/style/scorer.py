@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import zipfile
 from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
 import attrs
 import msgspec
@@ -68,22 +69,14 @@ class _Report(msgspec.Struct, frozen=True):
 
 
 def give_up(assignment: Assignment, cause: str) -> str:
-    """Return the warning that style is not graded.
-
-    Raises:
-        ConfigError: style has points, so grades would be wrong without it.
-    """
+    """Return the warning that style is not graded. If it has points, raise `ConfigError` instead."""
     if assignment.settings.style_settings.points:
         raise ConfigError(f"style has points, and Checkstyle cannot run: {cause}")
     return f"style is not checked: {cause}. `style: false` in assignment.yml turns Checkstyle off"
 
 
 def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
-    """Load each configuration on the cluster, and add style to the rubric if that succeeds.
-
-    Raises:
-        ConfigError: style has points, and a configuration cannot be loaded.
-    """
+    """Load each configuration on the cluster, and add style to the rubric if that succeeds; see `give_up`."""
     assignment = rubric.assignment
     style = rubric.assignment.style
     if style is None:
@@ -123,22 +116,13 @@ class StyleScorer:
         except JobError as error:
             return self._create_part(0, f"not checked: {error}")
         others = {**self._style.descriptors, **{path: each.content for path, each in sources.items()}}
-        selections = [
-            (run, selected)
-            for run in self._style.runs
-            if (
-                selected := {
-                    path: each for path, each in sorted(sources.items()) if _applies(run, path, each)
-                }
-            )
-        ]
-        results = yield [
-            self._jobs.build(
-                run, {path: each.encode(run.encoding) for path, each in selected.items()}, others
-            )
-            for run, selected in selections
-        ]
-        files = [[*selected.values()] for _run, selected in selections]
+        tasks, files = [], []
+        for run in self._style.runs:
+            if paths := [path for path in sorted(sources) if _applies(run, path, sources[path])]:
+                checked = {path: sources[path].encode(run.encoding) for path in paths}
+                tasks.append(self._jobs.build(run, checked, others))
+                files.append([sources[path] for path in paths])
+        results = yield tasks
         part = self._assess([*zip(map(_read_report, results), files, strict=True)])
         failures = (each.verdict for each in results if each.verdict != Verdict.OK)
         return attrs.evolve(part, job_verdict=next(failures, None))
@@ -176,18 +160,11 @@ class StyleScorer:
         if not any(each.is_work for _report, files in reports for each in files):
             points = 0
             summary = "no code of your own"
-        return self._create_part(points, summary, details, findings, trouble)
+        return self._create_part(points, summary, details=(*details,), findings=(*findings,), trouble=trouble)
 
-    def _create_part(
-        self,
-        points: float | None,
-        summary: str,
-        details: Iterable[str] = (),
-        findings: Iterable[Finding] = (),
-        trouble: str = "",
-    ) -> Part:
+    def _create_part(self, points: float | None, summary: str, **details: Any) -> Part:
         maximum = self._settings.points
-        return Part(NAME, points if maximum else 0.0, maximum, summary, (*details,), (*findings,), trouble)
+        return Part(NAME, points if maximum else 0.0, maximum, summary, **details)
 
 
 class _Jobs:
@@ -209,12 +186,10 @@ class _Jobs:
             for path, content in {**others, **checked, **run.files}.items():
                 file.writestr(zipfile.ZipInfo(path), content, zipfile.ZIP_DEFLATED, 1)
         settings = (run.config, run.suppressions, run.encoding, run.severity, run.ignored, str(FINDINGS_MAX))
+        packed = DataAsked(base64=encode_base64(archive.getvalue()))
         request = msgspec.structs.replace(
             self._common,
-            files={
-                DRIVER: read_source(DRIVER),
-                ARCHIVE: DataAsked(base64=encode_base64(archive.getvalue())),
-            },
+            files={DRIVER: read_source(DRIVER), ARCHIVE: packed},
             args=(*settings, *(text for entry in run.properties.items() for text in entry)),
             stdin="".join(f"{path}\n" for path in checked),
         )
@@ -234,7 +209,7 @@ def _read_report(result: ProgramOutcome) -> _Report:
         return msgspec.json.decode(result.report, type=_Report)
     except msgspec.DecodeError:
         texts = [result.message, *(run.message or run.stderr for run in result.runs)]
-        texts += [result.compilation.text if result.compilation else "", result.verdict]
+        texts += [result.compiler_text, result.verdict]
         return _Report(error=" ".join(next(filter(None, texts), "no result").split())[:300])
 
 

@@ -67,11 +67,7 @@ class SourcePlacer:
         self._modules = {each.name: each.module for each in assignment.sources if each.module in style.roots}
 
     def place(self, files: Tree, contents: Contents) -> dict[str, OwnSource]:
-        """Return the sources by their paths in the project.
-
-        Raises:
-            Unreadable: a file is too large, or cannot be read.
-        """
+        """Return the sources by their paths in the project, or raise `Unreadable`."""
         placed: dict[str, OwnSource] = {}
         for name, saved, content in _list_saved(files, contents):
             text = decode_source(content).text
@@ -87,9 +83,8 @@ class SourcePlacer:
             if text in self._teacher_texts or (is_replaced and not (is_test and self._asks_for_tests)):
                 continue
             file = saved.rpartition("/")[2]
-            name = name or (
-                declarations.folder + file if file in DESCRIPTORS else expected_path(declarations, file)
-            )
+            usual = declarations.folder + file if file in DESCRIPTORS else expected_path(declarations, file)
+            name = name or usual
             is_work = bool(declarations.types) and text not in self._starter
             path = self._locate(name, saved, is_test=is_test)
             placed.setdefault(path, OwnSource(name, content, is_work, is_test))
