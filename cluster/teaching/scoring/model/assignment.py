@@ -15,7 +15,6 @@ from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.scheme import Launch, Scheme
 from cluster.teaching.scoring.model.settings import JavaSettings, Settings
 from cluster.teaching.scoring.model.style import Style
-from cluster.teaching.scoring.model.verdict import Verdict
 
 IN_TEST_FOLDER = "in the folder of the tests"
 """The reason for the role of a source that helps the tests."""
@@ -378,7 +377,7 @@ class UnitOptions:
     junit_jars: Mapping[str, bytes] = attrs.Factory(dict)
     junit_version: str = ""
     junit_error: str = ""
-    shortfalls: tuple[tuple[Verdict, str], ...] = ()
+    shortfalls: tuple[tuple[str, str], ...] = ()
 
 
 @attrs.frozen
