@@ -137,7 +137,6 @@ class Commands(Group):
     """A group whose commands may raise any `ClusterError`: one line is printed, and the exit status set."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
-        """Name every command."""
         return sorted(ENTRIES)
 
     def load_command(self, ctx: click.Context, name: str) -> click.Command | None:
@@ -152,7 +151,6 @@ class Commands(Group):
         return next(each for each in defined if isinstance(each, click.Command) and each.name == name)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        """List the commands by audience."""
         width = max(map(len, self.list_commands(ctx)))
         for title, entries in HELP_SECTIONS.items():
             with formatter.section(title):
@@ -168,7 +166,6 @@ class Commands(Group):
         formatter.write_text("`javacluster help COMMAND` shows a command's options and examples.")
 
     def main(self, *args: Any, **kwargs: Any) -> Any:
-        """Run the command line."""
         make_printable()
         atexit.register(gc.freeze)  # or Python spends a quarter of a short command on garbage as it exits
         return super().main(*args, **kwargs)
@@ -233,19 +230,6 @@ def show_help(ctx: click.Context, words: tuple[str, ...]) -> None:
     click.echo(selected.get_help())
 
 
-def _warn_of_ignored(file: Path, tokens_file: str) -> None:
-    """Name the values without an effect in a valid node.yml and its tokens. They don't stop a node."""
-    from cluster.config import ignored_limits, tokens
-    from cluster.config.files import read_file
-    from cluster.config.yaml import warn_of_repeated_keys
-
-    text = read_file(file)
-    for warning in (*ignored_limits(text), *warn_of_repeated_keys(text)):
-        click.echo(f"{file}: warning: {warning}", err=True)
-    for warning in tokens.list_warnings(Path(tokens_file)) if tokens_file else ():
-        click.echo(warning, err=True)
-
-
 @main.command("check-config")
 @click.argument("file", type=click.Path(path_type=Path))
 @click.pass_context
@@ -265,14 +249,12 @@ def check_config(ctx: click.Context, file: Path) -> None:
             click.echo(f"{file}: {problem}" if str(file) not in problem else problem, err=True)
         ctx.exit(dict(EXIT_STATUS)[ConfigError])
     try:
-        ip_address(config.listen or config.me.host)
+        ip_address(name := config.listen or config.me.host)
     except ValueError:
-        name = config.listen or config.me.host
         click.echo(
             f"{file}: this node can't listen on the name `{name}`: set $.listen to its IP address", err=True
         )
         ctx.exit(dict(EXIT_STATUS)[ConfigError])
-    _warn_of_ignored(file, config.gateway.tokens_file)
     for warning in config.warnings():
         click.echo(f"{file}: warning: {warning}", err=True)
     unusable: list[str] = []
@@ -323,11 +305,8 @@ def init(config: Path, authority: Path | None, *, voters: bool, rejoin: bool, re
     from cluster.local.cluster import authority_of
 
     settings = load(config)
-    if voters:
-        click.echo(provision.accept_voters(settings))
-        return
-    if rejoin:
-        click.echo(provision.give_up_vote(settings))
+    if voters or rejoin:
+        click.echo(provision.accept_voters(settings) if voters else provision.give_up_vote(settings))
         return
     made = (
         provision.make_record(settings)
@@ -357,7 +336,6 @@ def node(config: Path) -> None:
 
     settings = load(config)
     require_record(settings, config)
-    _warn_of_ignored(config, settings.gateway.tokens_file)
     raise_open_files()
 
     # Must come before any import of Twisted's endpoints, which remove these variables from the environment.

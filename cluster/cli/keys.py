@@ -67,7 +67,7 @@ def token(
     The token is shown only once. A tenant that has a token gets a second one with the same rate, and can use
     both until `keys revoke` ends the old one.
     """
-    known = _load(file) if file.exists() else ()
+    known = tokens.load(file) if file.exists() else ()
     options = {"rate": rate, "burst": burst, "share": share}
     asked = {key: value for key, value in options.items() if value is not None}
     before = next((one for one in known if one.name == name), None)
@@ -96,7 +96,7 @@ def list_tokens(file: Path, *, as_json: bool) -> None:
 
     The list has the tenant, the first digits of the hash, rate, burst and share of each token.
     """
-    known = _load(file)
+    known = tokens.load(file)
     if as_json:
         click.echo(msgspec.json.encode(known))
         return
@@ -115,7 +115,7 @@ def revoke(which: str, file: Path, directory: Path) -> None:
 
     NAME is the tenant. DIGITS are the first digits of a token's hash, which `keys list` shows.
     """
-    known = _load(file)
+    known = tokens.load(file)
     gone = [one for one in known if one.name == which]
     if not gone and len(which) >= tokens.DIGITS_MIN:
         gone = [one for one in known if one.sha256.startswith(which)]
@@ -222,12 +222,6 @@ def _find_local_gateways(file: Path, directory: Path) -> tuple[int, ...]:
     except ClusterError:  # there is no cluster that this user can read
         return ()
     return gateways if used and Path(used).resolve() == file.resolve() else ()
-
-
-def _load(file: Path) -> tuple[Token, ...]:
-    for warning in tokens.list_warnings(file):
-        click.echo(warning, err=True)
-    return tokens.load(file)
 
 
 def _write(file: Path, content: tuple[Token, ...]) -> None:

@@ -16,7 +16,7 @@ from cluster.cli.cluster import nodes_of
 from cluster.cli.options import GATEWAY_VARIABLE, combine, directory_option
 from cluster.cli.step_line import StepLine
 from cluster.client.owner import find_owner_token
-from cluster.config import config_of, ignored_limits, load, poor_number
+from cluster.config import config_of, load, poor_number
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.host_resources import measure_host_memory
@@ -120,21 +120,17 @@ def up(
     pin_default = not cluster.exists and "java.default" not in {**settings, **layout.settings}
     try:
         layout = add_found_jdks(layout, old.jdks, pin_default=pin_default)
-        if not cluster.exists:
-            _require_sandbox(layout)
+        if not cluster.exists and (sandbox := config_of(layout.document(GATEWAY)).sandbox).mode != "none":
+            found(sandbox.bwrap, "bubblewrap")  # fails before any node starts
     except EnvironmentFault as fault:
         raise EnvironmentFault(f"{fault}. `{find_command()} doctor` lists all that is missing") from fault
-    if missing := describe_missing_default(layout):
-        click.echo(f"warning: {missing}", err=True)
-    if untested := describe_untested(list_releases(layout)):
-        click.echo(f"warning: {untested}", err=True)
+    _warn(describe_missing_default(layout))
+    _warn(describe_untested(list_releases(layout)))
     _apply_layout(cluster, layout)
     _report_former_database(old, layout)
     _renew_certificates(cluster)
     if layout.settings:
         click.echo(f"settings: {shown(layout.settings)}")
-        for warning in ignored_limits(cluster.config_file(GATEWAY).read_text(encoding="utf-8")):
-            click.echo(f"warning: {warning}", err=True)
     if not all(process.pid for process in cluster.processes()):
         _report_missing_libraries(cluster)
         _report_memory_shortage(cluster)
@@ -145,6 +141,11 @@ def up(
         token = client.token_of_environment()
         click.echo(client.run(cluster.gateway_url, example.read_bytes(), token=token).text)
     _print_next_steps(cluster, example)
+
+
+def _warn(text: str) -> None:
+    if text:
+        click.echo(f"warning: {text}", err=True)
 
 
 def _apply_layout(cluster: LocalCluster, layout: Layout) -> None:
@@ -161,18 +162,16 @@ def _apply_layout(cluster: LocalCluster, layout: Layout) -> None:
     else:
         click.echo(f"changed the cluster in {cluster.directory}, and kept its data: {fronts} and {members}")
         _report_new_addresses(old, layout)
-    if warning := poor_number(len(layout.peer_ids())):
-        click.echo(f"warning: {warning}", err=True)
+    _warn(poor_number(len(layout.peer_ids())))
 
 
 def _report_former_database(old: Layout, new: Layout) -> None:
     """A gateway knows only its present store, so it can't warn of this itself."""
     key = "gateway.jobs_store_file"
     if (former := old.settings.get(key)) and former != new.settings.get(key):
-        click.echo(
-            f"warning: the jobs, exercises and grades in the database of {former} are no longer served, "
-            f"unless the new store has them too: `--set {key}={former}` brings them back",
-            err=True,
+        _warn(
+            f"the jobs, exercises and grades in the database of {former} are no longer served, "
+            f"unless the new store has them too: `--set {key}={former}` brings them back"
         )
 
 
@@ -180,8 +179,7 @@ def _report_memory_shortage(cluster: LocalCluster) -> None:
     from cluster.local.diagnosis import describe_memory_shortage  # imports most of a node
 
     peer = config_of(cluster.layout.document(min(cluster.layout.peer_ids())))
-    if shortage := describe_memory_shortage([peer]):
-        click.echo(f"warning: {shortage}", err=True)
+    _warn(describe_memory_shortage([peer]))
 
 
 def _report_new_addresses(old: Layout, new: Layout) -> None:
@@ -202,17 +200,9 @@ def _renew_certificates(cluster: LocalCluster) -> None:
             if cluster.renew_certificates(node):
                 renewed.append(node)
         except EnvironmentFault as fault:  # the old ones may still be valid for a year
-            name = cluster.layout.name(node)
-            click.echo(f"warning: can't renew the certificate of {name}: {fault}", err=True)
+            _warn(f"can't renew the certificate of {cluster.layout.name(node)}: {fault}")
     if renewed:
         click.echo(f"renewed the certificates of {nodes_of(cluster, renewed)}")
-
-
-def _require_sandbox(layout: Layout) -> None:
-    """Fail with EnvironmentFault if bubblewrap is needed and missing, before any node starts."""
-    sandbox = config_of(layout.document(GATEWAY)).sandbox
-    if sandbox.mode == "bubblewrap":
-        found(sandbox.bwrap, "bubblewrap")
 
 
 def _report_missing_libraries(cluster: LocalCluster) -> None:
@@ -231,11 +221,9 @@ def _start_all(cluster: LocalCluster) -> None:
     outdated = cluster.outdated()
     changes = frozenset[str]().union(*outdated.values())
     if EXPIRED in changes or changes & TOGETHER:
-        reason = (
-            "their former certificates are not valid"
-            if EXPIRED in changes
-            else "they must agree on these settings"
-        )
+        reason = "they must agree on these settings"
+        if EXPIRED in changes:
+            reason = "their former certificates are not valid"
         click.echo(f"restarting {nodes_of(cluster, [*outdated])} together, as {reason}")
         cluster.stop(*outdated)
     started = cluster.start()
@@ -265,7 +253,7 @@ def _report_store_warnings(cluster: LocalCluster) -> None:
         store = client.look(cluster.http_url(node)).job_store
         origin = f"{cluster.layout.name(node)}: " if len(gateways) > 1 else ""
         for warning in store.warnings if store else ():
-            click.echo(f"warning: {origin}{warning}", err=True)
+            _warn(origin + warning)
 
 
 def _wait(cluster: LocalCluster, started: tuple[int, ...]) -> client.ClusterView:
@@ -310,9 +298,6 @@ def find_command() -> str:
     on_path = shutil.which("javacluster")
     if not program.exists() or (on_path is not None and program.samefile(on_path)):
         return "javacluster"
-    return shlex.quote(_relative_path(program))
-
-
-def _relative_path(path: Path) -> str:
-    """Return a path relative to the current directory if it lies below it, else unchanged."""
-    return str(path.relative_to(Path.cwd())) if path.is_relative_to(Path.cwd()) else str(path)
+    return shlex.quote(
+        str(program.relative_to(Path.cwd()) if program.is_relative_to(Path.cwd()) else program)
+    )

@@ -74,9 +74,6 @@ def _list_parts(value: object) -> Iterator[dict[str, Any]]:
         yield from _list_parts(inner)
 
 
-# Reads the descriptions of settings from the docstrings of their classes.
-
-
 def read_attributes(text: str) -> dict[str, str]:
     """Return the description of each attribute in a docstring."""
     found = {}

@@ -152,11 +152,7 @@ def _in_value(value: object, kind: Any, place: Place, elsewhere: Mapping[str, Pl
             text = f"`{brief(value)}` is not one of {', '.join(choices)}"
         elif members == [str] and type(value) is int:
             text = "must be a text: put the number in quotes"
-        elif (
-            len(members) == 1
-            and get_origin(members[0]) is tuple
-            and not isinstance(value, list | dict | None)
-        ):
+        elif [get_origin(each) for each in members] == [tuple] and not isinstance(value, list | dict | None):
             text = f"must be a list: `[{brief(value)}]`"
         yield Fault(place, text, place, Mismatch(value, kind))
 

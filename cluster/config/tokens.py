@@ -24,7 +24,7 @@ from msgspec import Meta
 
 from cluster.config.files import read_file
 from cluster.config.schema_errors import faults
-from cluster.config.yaml import read_yaml, warn_of_repeated_keys, with_lines
+from cluster.config.yaml import read_settings, with_lines
 from cluster.errors import ConfigError
 from cluster.limits import SHARE_MAX, TENANT_MAX
 
@@ -75,7 +75,6 @@ class _File(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 def new_token() -> str:
-    """Make a token."""
     return PREFIX + secrets.token_urlsafe(_RANDOM_BYTES)
 
 
@@ -116,7 +115,7 @@ def parse(text: str) -> tuple[Token, ...]:
     Raises:
         ConfigError: with one line per problem.
     """
-    raw = read_yaml(text)
+    raw = read_settings(text)
     raw = {} if raw is None else raw
     if wrong := faults(raw, _File):
         raise ConfigError(*map(str, wrong))
@@ -151,15 +150,6 @@ def load(path: Path) -> tuple[Token, ...]:
     except ConfigError as error:
         problems = with_lines(error.problems, text)
         raise ConfigError(*(f"{path}: {problem}" for problem in problems)) from error
-
-
-def list_warnings(path: Path) -> list[str]:
-    """Describe the values in the file that have no effect; nothing if `load` would refuse it."""
-    try:
-        parse(text := read_file(path))
-    except ConfigError:
-        return []
-    return [f"{path}: warning: {warning}" for warning in warn_of_repeated_keys(text)]
 
 
 def render(tokens: tuple[Token, ...]) -> str:

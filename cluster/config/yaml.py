@@ -101,6 +101,14 @@ def read_yaml(text: str, *, verbatim: bool = False) -> Any:
     return _read(text, None)
 
 
+def read_settings(text: str) -> Any:
+    """Like `read_yaml`, but refuse a repeated key, whose later value would silently replace a section."""
+    values = read_yaml(text)
+    if repeated := [key.problem for key in find_repeated_keys(text)]:
+        raise ConfigError(*repeated)
+    return values
+
+
 class Scalar(NamedTuple):
     """A scalar as it was written, and the value that YAML gives it."""
 

@@ -31,7 +31,6 @@ from twisted.logger import Logger, globalLogPublisher
 from twisted.python.failure import Failure
 
 from cluster.api.certificates import list_https_warnings
-from cluster.api.job_store import JobStoreStatus
 from cluster.config import NodeConfig, load
 from cluster.config import tokens as tokens_file
 from cluster.core.consensus.voter_plan import VoterStep
@@ -195,7 +194,7 @@ class Node:
             state_directory=self._state_directory,
             feed=self._feed,
             jdks=None if self._java is None else self._java.runner.integrity,
-            store_status=self._read_store_status,
+            store_status=lambda: None if self._gateway is None else self._gateway.read_store_status(),
         )
         self._driver = self._create_driver(store)
         self._notifier = Notifier.from_environment(os.environ, self._reactor)
@@ -261,7 +260,7 @@ class Node:
             self._reactor,
             feed_core=self._feed,
             log=self._log,
-            on_jdks_changed=self._on_jdks_changed,
+            on_jdks_changed=lambda: self._checks.check_jdks(),
         )
         self._cleanups.append(("runner", java.runner.stop))
         return java
@@ -426,9 +425,6 @@ class Node:
     def _on_traffic(self, direction: str, peer: NodeId, message: Datagram) -> None:
         self._logs.traffic(SENT if direction == "sent" else RECEIVED, peer, message)
 
-    def _on_jdks_changed(self) -> None:
-        self._checks.check_jdks()
-
     def _on_java_failed(self, failure: Failure) -> None:
         if not self._is_stopping:  # a runner that is stopped during its warm-up fails: that is expected
             self._abort(failure)
@@ -436,15 +432,11 @@ class Node:
     def _read_clock(self) -> float:
         return now(self._reactor)
 
-    def _read_store_status(self) -> JobStoreStatus | None:
-        return None if self._gateway is None else self._gateway.read_store_status()
-
     def _describe(self) -> str:
         snapshot = self._core.snapshot(self._read_clock())
         return describe_node(self._me, snapshot.leader, snapshot.epoch, snapshot.health)
 
     def view(self) -> ClusterView:
-        """Return the cluster as this node sees it now."""
         utc = unix_seconds()
         https = None if self._http is None else self._http.certificate
         return view_of(
@@ -497,8 +489,6 @@ class Node:
         self._reload("keys", lambda: self._datagrams.rekey(self._load_keyring()))
         if name := self._config.gateway.tokens_file:
             self._reload("tokens", lambda: self._access.replace(tokens_file.load(Path(name))))
-            for warning in tokens_file.list_warnings(Path(name)):
-                self._log(f"the tokens file has a warning:{PRIVATE}{warning}")
         if self._http is not None and self._http.certificate is not None:
             self._reload("HTTPS certificate and key", self._http.certificate.reload)
 

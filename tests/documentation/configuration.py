@@ -14,7 +14,7 @@ from tests.documentation.markdown import GENERATED, REGENERATE, format_table, re
 
 _INTRODUCTION = """Each node reads its own `node.yml`. `javacluster check-config FILE` finds mistakes in such
 a file. The end of a key is its unit: `_s` is seconds, and `_bytes` is bytes. Relative paths start at the
-file's directory. If a key appears twice with different values, the later value counts, and the node warns.
+file's directory. An unknown key is an error, and so is a key that appears twice with different values.
 The same rule holds for the file of tokens. For editors,
 [`javacluster schema node.yml`](command-line.md#javacluster-schema) prints a JSON Schema.
 

@@ -1,8 +1,8 @@
 """Fit a node.yml to a release, and validate it. Run by a Python that imports that release.
 
 Standard input: `{"document": ..., "installed": ..., "is_return": ...}`. The output has the `document`, the
-release's `problems` with it, and `has_other_timings`. An unknown key is a problem, except in `limits`, where
-it is `ignored`. In a return, unknown keys are the later release's settings, and are `left_out`.
+release's `problems` with it, and `has_other_timings`. An unknown key is a problem, except in a return,
+where unknown keys are the later release's settings, and are `left_out`.
 """
 
 from __future__ import annotations
@@ -56,8 +56,6 @@ result = {
 }
 try:
     wanted = parse(yaml.safe_dump(given["document"]))
-    limits = list_fields(type(wanted.limits))
-    result["ignored"] = [key for key in given["document"].get("limits", {}) if key not in limits]
     installed = given.get("installed")
     result["has_other_timings"] = bool(installed) and has_other_timings(wanted, given["document"], installed)
 except ConfigError as error:

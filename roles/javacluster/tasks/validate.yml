@@ -38,15 +38,6 @@
         msg: "{{ ['node.yml would be invalid, so no node was changed:'] + __javacluster_fitted.problems }}"
       when: __javacluster_fitted.problems | length > 0
 
-    # Nodes run with such keys, so a real run refuses only a restart for a new mistake.
-    - name: Validate | Report misspelt limits
-      ansible.builtin.debug:
-        msg: unknown keys in `limits` have no effect; correct or remove {{ __javacluster_fitted.ignored }}
-      when: __javacluster_fitted.ignored | length > 0
-      failed_when: >-
-        ansible_check_mode or (javacluster_found.config | length > 0
-        and __javacluster_fitted.ignored is not subset(__javacluster_installed.limits | default({})))
-
     - name: Validate | Name the settings that were left out
       ansible.builtin.debug:
         msg: >-

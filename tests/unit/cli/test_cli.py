@@ -39,15 +39,12 @@ def test_check_config_refuses_a_name_to_listen_on(tmp_path):
     assert invoke("check-config", str(file)).exit_code == 0
 
 
-def test_check_config_accepts_repeated_keys_with_a_warning(tmp_path):
+def test_check_config_refuses_repeated_keys(tmp_path):
     file = tmp_path / "node.yml"
-    document = node_document(listen="::", gateway={"tokens_file": "tokens.yml", "allow_plain_http": True})
-    file.write_text("cluster: old\n" + yaml.safe_dump(document))
-    (tmp_path / "tokens.yml").write_text("tokens: [lost]\ntokens: []\n")
+    file.write_text("cluster: old\n" + yaml.safe_dump(node_document()))
     ran = invoke("check-config", str(file))
-    assert ran.exit_code == 0
-    assert "node.yml: warning: $.cluster: the key is in line 1 and" in ran.stderr
-    assert "tokens.yml: warning: $.tokens: the key is in line 1 and" in ran.stderr
+    assert ran.exit_code == 78
+    assert "node.yml: $.cluster: the key is in line 1 and" in ran.stderr
 
 
 def test_check_config_reads_files_in_utf_16(tmp_path):
@@ -56,7 +53,7 @@ def test_check_config_reads_files_in_utf_16(tmp_path):
     (tmp_path / "tokens.yml").write_text("tokens: [lost]\ntokens: []\n", "utf-16")
     ran = invoke("check-config", str(tmp_path / "node.yml"))
     assert ran.exit_code == 0
-    assert "tokens.yml: warning: $.tokens: the key is in line 1 and" in ran.stderr
+    assert "tokens.yml: $.tokens: the key is in line 1 and" in ran.stderr
 
 
 def test_every_summary_fits_in_80_columns() -> None:

@@ -111,7 +111,9 @@ def test_a_file_that_is_not_there_or_not_one_of_ours_is_left_alone(file: Path) -
     assert file.read_text() == "tokens: 7\n"
 
 
-def test_repeated_key_gets_a_warning(file):
+def test_file_with_two_lists_is_not_rewritten_without_the_first(file):
     run(file, "token", "ann")
-    file.write_text(file.read_text() + "tokens: []\n")
-    assert "Only the later one counts" in run(file, "list").stderr
+    file.write_text(text := file.read_text() + "tokens: []\n")
+    ran = run(file, "token", "bob")
+    assert (ran.exit_code, file.read_text()) == (78, text)
+    assert "merge them" in ran.stderr

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from cluster.config import PROFILES, ignored_limits, load, parse
+from cluster.config import PROFILES, load, parse
 from cluster.errors import ConfigError
 from cluster.ids import Role
 from tests.support.node_config import node_document, parse_node, problems_of
@@ -24,14 +24,14 @@ def test_voters_are_the_peers_in_order() -> None:
     assert parse_node().me.role is Role.PEER
 
 
-def test_a_file_with_unknown_limits_opens_with_warnings() -> None:
-    """That release ignored them, so an update must not keep such a node from its start."""
-    text = yaml.safe_dump(node_document(limits={"wall_s": 7, "wal_s": 5, "note": "x"}))
-    assert (parse(text).limits.wall_s, parse(text).limits_max.wall_s) == (7, 7)
-    warned = {warning.partition(":")[0] for warning in ignored_limits(text)}
-    assert warned == {"$.limits.wal_s", "$.limits.note"}
-    assert problems_of(limits={"wal_s": 5, "wall_s": -1}) != []
-    assert ignored_limits(yaml.safe_dump(node_document(limits={"wall_s": 7}))) == []
+def test_a_misspelt_limit_is_refused() -> None:
+    assert problems_of(limits={"wal_s": 5}) == ("$.limits.wal_s: unknown key; did you mean `wall_s`?",)
+
+
+def test_a_repeated_section_is_refused_instead_of_losing_its_tokens_file() -> None:
+    text = yaml.safe_dump(node_document(gateway={"tokens_file": "tokens.yml"}))
+    with pytest.raises(ConfigError, match=r"\$\.gateway: the key is in line .* merge them"):
+        parse(text + "gateway: {mcp: true}\n")
 
 
 def test_a_peer_needs_a_port_for_work_and_every_port_its_own() -> None:

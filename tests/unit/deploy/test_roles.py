@@ -131,8 +131,9 @@ def test_a_return_leaves_out_the_settings_that_the_last_release_lacks():
     assert result["problems"] == []
 
 
-def test_a_misspelt_limit_is_reported_although_nodes_accept_it():
-    assert validate(NODE | {"limits": {"wal_s": 5, "cpu_s": 5}}, FITTED.parents[3])["ignored"] == ["wal_s"]
+def test_a_misspelt_limit_is_a_problem():
+    (problem,) = validate(NODE | {"limits": {"wal_s": 5, "cpu_s": 5}}, FITTED.parents[3])["problems"]
+    assert problem.startswith("$.limits.wal_s: unknown key")
 
 
 @pytest.mark.exhaustive
