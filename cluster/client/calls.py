@@ -37,10 +37,10 @@ from cluster.client.encoding import (
     ProgramParts,
     build_authorization,
     build_headers,
-    drop_unknown,
     encode_batch,
     encode_request,
     new_key,
+    require_known,
     require_unicode,
 )
 from cluster.client.errors import Refused, Unfinished
@@ -245,9 +245,10 @@ def _hash_jars(parts: Parts, local: dict[str, LocalJar]) -> Parts:
 
 
 def _encode_filters(filters: JobFilter) -> dict[str, str]:
+    require_known(filters, JobFilter.__optional_keys__)
     return {
         name: value.isoformat() if isinstance(value, datetime) else str(value)
-        for name, value in drop_unknown(filters, JobFilter.__optional_keys__).items()
+        for name, value in filters.items()
         if value is not None
     }
 

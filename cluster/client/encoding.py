@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import inspect
 import re
 import secrets
-import warnings
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from http import HTTPStatus
@@ -203,7 +201,6 @@ def encode_json(body: object) -> bytes:
 
 
 def encode_request(source: str, parts: ProgramParts) -> bytes:
-    """Encode a request as JSON."""
     with require_unicode():
         return requests.encode_request(_collect_fields({"source": source, **parts}))
 
@@ -219,24 +216,21 @@ def encode_batch(programs: Sequence[BatchedProgram]) -> bytes:
         return msgspec.json.encode(batch)
 
 
-def drop_unknown(keywords: Mapping[str, Any], known: Collection[str]) -> dict[str, Any]:
-    """Return the known keywords, and warn about each other one at the line that called the client."""
+def require_known(keywords: Mapping[str, Any], known: Collection[str]) -> None:
+    """Refuse a misspelt keyword: without its input, tests or filter, the result would be wrong."""
     for name in sorted(keywords.keys() - known):
         from difflib import get_close_matches  # rarely needed, and slow to import
 
-        frame = inspect.currentframe()
-        level = 1
-        while frame and frame.f_globals.get("__package__") == __package__:
-            frame = frame.f_back
-            level = level + 1
-        hint = "".join(f": did you mean `{match}`?" for match in get_close_matches(name, known, 1))
-        warnings.warn(f"the unknown keyword `{name}` is ignored{hint}", stacklevel=level)
-    return {name: value for name, value in keywords.items() if name in known}
+        near = get_close_matches(name, known, 1)
+        raise JobError(
+            f"unknown keyword `{name}`: " + (f"did you mean `{near[0]}`?" if near else "remove it")
+        )
 
 
 def _collect_fields(keywords: Mapping[str, Any]) -> dict[str, Any]:
     """Put each keyword where a `RunRequest` has it. A keyword is sent even if it has the default value."""
-    fields = drop_unknown(keywords, _KEYWORDS)
+    require_known(keywords, _KEYWORDS)
+    fields = dict(keywords)
     if not fields.get("source") or _repeats_file(fields):
         fields.pop("source", None)
     if isinstance(fields.get("stdin"), str) and "stdin_base64" not in fields:
@@ -329,7 +323,6 @@ def decode_response(response: Response, kind: type[T], path: str = "") -> T:
 
 
 def decode_json(data: bytes, kind: type[T]) -> T:
-    """Decode a gateway's JSON."""
     try:
         return msgspec.json.decode(data, type=kind)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:

@@ -94,7 +94,7 @@ class Client:
             fresh: run the program even if its result is cached.
             key: the `Idempotency-Key` of this run, to retry it later; by default a new one.
             parts: any field of `RunRequest` or `JavaAsked` as a keyword; see `ProgramParts`. An unknown
-                keyword is ignored with a warning.
+                keyword raises `JobError`.
 
         Raises:
             Unavailable: the cluster did not accept the program in any attempt, or could not finish it.

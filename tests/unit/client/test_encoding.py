@@ -116,15 +116,14 @@ def test_only_the_given_fields_are_sent():
     assert json.loads(encode_request("a", {"stdin": Uploaded("0")}))["stdin"] == {"sha256": "0"}
 
 
-def test_an_unknown_keyword_warns_at_the_callers_line(gateway, url):
-    gateway.responses = [(200, {}, RESULT), (202, {}, ANSWERS), (200, {}, {"jobs": [], "next": None})]
-    with pytest.warns(UserWarning, match="unknown keyword") as caught:
+def test_an_unknown_keyword_is_refused_before_any_request(gateway, url):
+    with pytest.raises(JobError, match="`unit_test`: did you mean `unit_tests`"):
         client(url, []).run("a", unit_test=True)
-        client(url, []).submit_all([{"source": "a", "sdtin": ""}])
+    with pytest.raises(JobError, match="`xyz`: remove it"):
+        client(url, []).submit_all([{"source": "a", "xyz": ""}])
+    with pytest.raises(JobError, match="did you mean `label`"):
         list(client(url, []).jobs(lable="ann", status=None))
-    assert [str(each.message).split("`")[3] for each in caught] == ["unit_tests", "stdin", "label"]
-    assert {each.filename for each in caught} == {__file__}
-    assert (gateway.requests[0][3], gateway.requests[2][1].rstrip("?")) == ({"source": "a"}, "/v1/jobs")
+    assert not gateway.requests
 
 
 def test_source_is_sent_together_with_further_sources():
