@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
@@ -18,11 +19,12 @@ from cluster.cli.testing.report import (
     has_failed,
     summarize,
 )
-from cluster.cli.testing.schedule import BATCH_TESTS_MAX
 from cluster.source.name_patterns import outermost
 from cluster.wire.jobs import Verdict
 
 _COLOURS = {"ok": "green", "FAILED": "red", "skipped": "yellow"}
+_OVERFLOW = re.compile(r"only \d+ tests fit into one result")
+"""A worker's message for a result that lacks tests, any of which may have failed."""
 
 
 class Console:
@@ -67,8 +69,8 @@ class Console:
         del self.tests[tests:], self._failures[failures:]
         if not self._add_compilation(result, sources):
             return False
-        if len(result.unit_tests or ()) >= BATCH_TESTS_MAX and result.verdict is not Verdict.OK:
-            self.note(f"warning: a group reports only its first {BATCH_TESTS_MAX} tests")
+        if overflow := _OVERFLOW.search(result.message):
+            self.errors.append(f"{overflow[0]}: select fewer with --tests, or raise --groups")
         self._add_tests(filter(includes, result.unit_tests or ()), sources)
         self._final_counts = (len(self.tests), len(self._failures))
         self._previewed.clear()
@@ -80,7 +82,6 @@ class Console:
 
     def _add_compilation(self, result: ProgramResult, sources: Sources) -> bool:
         """Print what the compiler said, once; return whether the tests could run."""
-        compilation = result.compilation
         text = sources.localize(read_compiler_text(result)).rstrip("\n")
         self.note(text)
         if result.left_out:
@@ -89,10 +90,7 @@ class Console:
             )
         for hint in format_hints(result):
             self.note(sources.localize(hint))
-        has_errors = compilation is not None and any(
-            each.severity == "error" for each in compilation.diagnostics
-        )
-        if has_errors:
+        if result.compilation and any(each.severity == "error" for each in result.compilation.diagnostics):
             self.errors.append(f"the sources do not compile\n{text}")
         elif result.verdict is Verdict.COMPILE_ERROR:
             self.errors.append(f"the sources can't be started\n{read_message(result)}")

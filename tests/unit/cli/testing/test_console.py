@@ -5,13 +5,17 @@ import pytest
 from cluster.api.schemas import ProgramResult
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.report import Sources
-from cluster.java.unit_tests.results import TESTS_MAX
 from cluster.wire.jobs import Verdict
 from tests.support.unit_test_results import make_result
 
+OVERFLOW = "only 5000 tests fit into one result: split the tests over several requests"
 
-@pytest.mark.parametrize(("verdict", "warns"), [(Verdict.TESTS_FAILED, True), (Verdict.OK, False)])
-def test_result_that_may_lack_tests_gets_a_warning(capsys, verdict, warns):
-    result = ProgramResult(job="a", verdict=verdict, unit_tests=(make_result(),) * TESTS_MAX)
-    assert Console().collect("", iter([result]), Sources({}, {}), bool)
-    assert ("reports only its first 5000 tests" in capsys.readouterr().err) == warns
+
+@pytest.mark.parametrize(("message", "has_passed"), [(OVERFLOW, False), ("", True)])
+def test_result_that_lacks_tests_fails_although_the_listed_ones_pass(capsys, message, has_passed):
+    verdict = Verdict.OK if has_passed else Verdict.TESTS_FAILED
+    result = ProgramResult(job="a", verdict=verdict, message=message, unit_tests=(make_result(),))
+    console = Console()
+    assert console.collect("", iter([result]), Sources({}, {}), bool)
+    assert console.finish() == has_passed
+    assert ("select fewer with --tests" in capsys.readouterr().out) != has_passed
