@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import base64
+from typing import Any
 
 from msgspec import UNSET
 
 from cluster.api.returned_files import detect_media_type
 from cluster.api.schemas import ReturnedFile, RunResult, UnitTestResult
 from cluster.api.times import round_time
-from cluster.wire.jobs import DataFile, Run, UnitTest
+from cluster.wire.jobs import DataFile, Run, Stream, UnitTest
 
 
 def run_result(run: Run) -> RunResult:
@@ -36,6 +37,15 @@ def run_result(run: Run) -> RunResult:
         files_omitted=run.files_omitted or UNSET,
         files_removed=run.files_removed,
     )
+
+
+def describe_output(stream: Stream, data: bytes) -> dict[str, Any]:
+    """Return the fields of an `OutputEvent` for a stream's bytes: text, unless they are not UTF-8."""
+    name = "stdout" if stream is Stream.STDOUT else "stderr"
+    try:
+        return {"stream": name, "text": data.decode()}
+    except UnicodeDecodeError:
+        return {"stream": name, "base64": base64.b64encode(data).decode()}
 
 
 def describe_file(file: DataFile, *, content: bool = True) -> ReturnedFile:

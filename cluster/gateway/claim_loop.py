@@ -54,7 +54,6 @@ class ClaimLoop(Generic[T]):
             key: identifies an item, which is not started again while it is in progress.
             retry_s: the delay after a failed claim. The store's monitor reports the failure.
         """
-        self._clock = clock
         self._claim = claim
         self._process = process
         self._key = key

@@ -14,7 +14,6 @@ from cluster.config import Member
 from cluster.core.health.faults import Fault, decode_trouble, join_faults
 from cluster.core.health.model import DAMAGE_CAUSES, LIVE, ClusterHealth, is_default_java_missing
 from cluster.core.membership.node_metadata import PREPARING
-from cluster.core.quorum import VoterSet
 from cluster.core.snapshots import NodeSnapshot
 from cluster.errors import DEFAULT_JDK_MISSING
 from cluster.ids import NodeId, Role, State, Status
@@ -145,7 +144,6 @@ class ClusterView:
 
     @property
     def own_faults(self) -> tuple[Fault, ...]:
-        """The faults of this node."""
         own = self.health.nodes.get(NodeId(self.me))
         return () if own is None else own.faults
 
@@ -183,18 +181,19 @@ def view_of(
             continue
         reported = facts or NodeMetadata(node, 0, 0, member.role if member else Role.WORKER)
         me = node == snapshot.me
+        place = member or reported
         status = Status.ALIVE if me else view.status if view is not None else Status.UNKNOWN
         warnings = list_expiry_warnings(reported.expiry, utc) if isinstance(reported.expiry, Expiry) else ()
         rows.append(
             NodeView(
                 id=node,
-                role=member.role if member else reported.role,
+                role=place.role,
                 state=_state_of(node, facts, status, snapshot),
                 status=status,
-                host=member.host if member else reported.host,
-                udp=member.udp if member else reported.udp,
-                tcp=member.tcp if member else reported.tcp,
-                http=member.http if member else reported.http,
+                host=place.host,
+                udp=place.udp,
+                tcp=place.tcp,
+                http=place.http,
                 boot=view.boot if view is not None else 0,
                 heartbeat_age_s=view.heartbeat_age_s if view is not None and view.boot else None,
                 slots=reported.slots,
@@ -214,6 +213,7 @@ def view_of(
             )
         )
     trouble = next((row.trouble for row in rows if row.id == snapshot.me), "")
+    voter_set = snapshot.voter_set
     requests = snapshot.work.client_requests
     reason = _not_ready(snapshot, trouble, unreached)
     if not reason and requests is not None:
@@ -233,7 +233,7 @@ def view_of(
         default_java=requests.default_java if requests is not None else 0,
         lacks_vote=snapshot.rejoin is not None,
         health=snapshot.health,
-        voters=_describe_voters(snapshot.voter_set),
+        voters=VotersInfo(voter_set.voters, voter_set.peers, voter_set.stamped is not None, *voter_set.stamp),
         load=_find_load(snapshot),
         reaches_leader=_reaches_leader(snapshot),
     )
@@ -253,12 +253,6 @@ def _find_load(snapshot: NodeSnapshot) -> LoadInfo | None:
     if metadata is None or not isinstance(metadata.load, Load):
         return None
     return describe_load(metadata.load)
-
-
-def _describe_voters(voter_set: VoterSet) -> VotersInfo:
-    epoch, version = voter_set.stamp
-    is_stamped = voter_set.stamped is not None
-    return VotersInfo(voter_set.voters, voter_set.peers, stamped=is_stamped, epoch=epoch, version=version)
 
 
 def describe_missing_default(default_java: int, offers: Sequence[Offer]) -> str:

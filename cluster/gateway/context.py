@@ -22,19 +22,15 @@ class Observer(Protocol):
 
     def answered(self, result: JobResult | Refusal, cached: bool, seconds: float) -> None:
         """A job's response went out, `seconds` after its request came in."""
-        ...
 
     def responded(self, endpoint: str, status: int) -> None:
         """Any response went out, or has begun if it is a stream."""
-        ...
 
     def opened(self, endpoint: str) -> None:
         """A request has reached its endpoint."""
-        ...
 
     def closed(self, endpoint: str, seconds: float) -> None:
         """A request was answered completely, or its client has left, `seconds` after `opened`."""
-        ...
 
 
 class DrainMark(Protocol):
@@ -44,7 +40,6 @@ class DrainMark(Protocol):
 
     def change(self, *, drained: bool) -> Deferred[None]:
         """Set or remove the mark durably, and apply it; fails with `StorageError`."""
-        ...
 
 
 @attrs.frozen

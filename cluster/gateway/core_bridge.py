@@ -29,7 +29,7 @@ from cluster.core.events import (
 )
 from cluster.core.shared.queue_names import name_queue
 from cluster.gateway.dialogue import Dialogue
-from cluster.wire.jobs import JobResult, JobRetry, Program, Refusal, TimedOutTest, Verdict
+from cluster.wire.jobs import JobResult, Program, Refusal, TimedOutTest, Verdict
 from cluster.wire.messages import Progressed
 
 
@@ -71,7 +71,8 @@ class JobResponse:
         workers = [retry.worker for retry in result.retries]
         if result.worker >= 0:
             workers.append(result.worker)
-        return Placement(tuple(dict.fromkeys(workers)), tuple(map(_describe_retry, result.retries)))
+        retries = tuple(f"{retry.worker}:{retry.cause}" for retry in result.retries)
+        return Placement(tuple(dict.fromkeys(workers)), retries)
 
 
 @attrs.frozen(kw_only=True)
@@ -116,10 +117,6 @@ class SubmitOptions:
     is_client_retry: bool = False
     student: str = ""
     patience_s: float = 0.0
-
-
-def _describe_retry(retry: JobRetry) -> str:
-    return f"{retry.worker}:{retry.cause}"
 
 
 def ignore_cancellation(failure: Failure) -> None:
@@ -239,7 +236,6 @@ class CoreBridge:
                 options.watch(progress)
 
     def report_prolonged(self, effect: ReportProlonged) -> None:
-        """Perform a `ReportProlonged`."""
         for options in filter(None, map(self._watchers.get, effect.requests)):
             if effect.extension_s and options.on_extended is not None:
                 options.on_extended(effect.extension_s)
@@ -247,7 +243,6 @@ class CoreBridge:
                 options.on_long()
 
     def show_dialogue(self, effect: StreamDialogue) -> None:
-        """Perform a `StreamDialogue`."""
         if dialogue := self._dialogues.get(effect.request):
             dialogue.show(
                 effect.events,

@@ -62,7 +62,6 @@ class Dialogue:
             self._forward(data, False)
 
     def end_input(self) -> None:
-        """End standard input."""
         if not self._ended:
             self._ended = True
             if self._forward is not None:

@@ -29,7 +29,6 @@ class Extension:
     disabled_paths: Mapping[str, str] = MappingProxyType({})
 
     def routes(self) -> Iterable[Route]:
-        """Return its routes."""
         return ()
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:

@@ -28,11 +28,9 @@ class LogSource(Protocol):
 
     def tail(self, kind: Level, lines: int) -> bytes:
         """The last lines, oldest first, bounded in bytes too."""
-        ...
 
     def follow(self, kind: Level, callback: Callable[[bytes], None]) -> Callable[[], None]:
         """Call back with whole lines as they come, until the returned function is called."""
-        ...
 
 
 class Logs(LogSource, Protocol):
@@ -40,17 +38,14 @@ class Logs(LogSource, Protocol):
 
     def write(self, level: Level, text: str) -> None:
         """Add a line to the verbose log, or to that and the summary log."""
-        ...
 
     def write_job(self, text: str) -> None:
         """Add a line to the job log."""
-        ...
 
     def prepare_job_search(
         self, needles: Collection[bytes], accept: Callable[[bytes], bool]
     ) -> Callable[[], list[bytes]]:
         """Return a function for a thread, which finds the lines that contain a needle and are accepted."""
-        ...
 
 
 class PublicLogs:
@@ -75,9 +70,8 @@ class LogStream:
     def __init__(self, request: Request, logs: LogSource, kind: Level) -> None:
         self._request = request
         self._paused = False
-        self._backlog: list[bytes] = []
-        self._backlog_bytes = 0
-        self.done: Deferred[None] = Deferred(lambda _done: self._stop())
+        self._backlog = bytearray()
+        self.done: Deferred[None] = Deferred(lambda _done: self.stopProducing())
         """Never fires by itself: it is cancelled when the client goes away."""
         request.registerProducer(self, True)
         self._unfollow = logs.follow(kind, self.lines)
@@ -87,11 +81,9 @@ class LogStream:
         if not self._paused:
             self._request.write(data)
             return
-        self._backlog.append(data)
-        self._backlog_bytes += len(data)
-        if self._backlog_bytes > FOLLOW_BACKLOG_MAX:
-            self._unfollow()
-            self._backlog.clear()
+        self._backlog += data
+        if len(self._backlog) > FOLLOW_BACKLOG_MAX:
+            self.stopProducing()
             self._request.channel.forceAbortClient()
 
     def pauseProducing(self) -> None:
@@ -101,17 +93,12 @@ class LogStream:
     def resumeProducing(self) -> None:
         """Send the buffered lines: the client has caught up."""
         self._paused = False
-        waiting = b"".join(self._backlog)
-        self._backlog = []
-        self._backlog_bytes = 0
-        if waiting:
+        if waiting := bytes(self._backlog):
+            self._backlog.clear()
             self._request.write(waiting)
 
     def stopProducing(self) -> None:
         """Stop following the log: the connection is closing. Cancelling `done` then ends the endpoint."""
-        self._stop()
-
-    def _stop(self) -> None:
         self._unfollow()
         self._backlog.clear()
 

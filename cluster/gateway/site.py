@@ -59,7 +59,7 @@ class GatewaySite(NodeSite):
 
     def __init__(self, gateway: RouteContext, extensions: Iterable[ExtensionFactory]) -> None:
         self._gateway = gateway
-        self._api = Api(self._gateway)
+        self._api = Api(gateway)
         self._assist = AssistRoutes(self._gateway)
         self.extensions = [create(self._gateway) for create in extensions]
         for extension in self.extensions:

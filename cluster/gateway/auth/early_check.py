@@ -102,10 +102,7 @@ class EarlyCheck:
         path = unquote_to_bytes(sent.partition(b"?")[0])
         if (found := self._paths.get(path)) is not None:
             return found
-        for one in self._beginnings:
-            if path.startswith(one.path.encode()):
-                return one
-        return None
+        return next((one for one in self._beginnings if path.startswith(one.path.encode())), None)
 
 
 def _check_length(length: str | None, bytes_max: int) -> None:

@@ -90,5 +90,4 @@ def _address(text: str) -> Address | None:
         found = ipaddress.ip_address(text.strip("[]").partition("%")[0])
     except ValueError:
         return None
-    mapped = found.ipv4_mapped if isinstance(found, ipaddress.IPv6Address) else None
-    return mapped or found
+    return getattr(found, "ipv4_mapped", None) or found

@@ -10,7 +10,6 @@ from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
 from cluster.gateway.auth.tokens import Caller
-from cluster.gateway.cluster_view import ClusterView
 from cluster.gateway.compat.java_options import IgnoredOptions
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.problems import Reply
@@ -55,7 +54,8 @@ class CompatContext(RouteContext):
         view = self.node.view()
         if view.default_java:
             return self.releases().get(view.default_java, "")
-        return next((version for version in reversed(self.versions()) if _is_own(view, version)), "")
+        own = [version for version, nodes in view.jdks().items() if any(one.java == version for one in nodes)]
+        return own[-1] if own else ""
 
     def versions(self) -> list[str]:
         """Return the versions of the JDKs of the live nodes, the oldest first."""
@@ -64,8 +64,3 @@ class CompatContext(RouteContext):
     def releases(self) -> dict[int, str]:
         """Return the newest version of each feature release, the oldest release first."""
         return {feature_release(version): version for version in self.versions()}
-
-
-def _is_own(view: ClusterView, version: str) -> bool:
-    """Whether a JDK is that of some node for programs that ask for none."""
-    return any(node.java == version for node in view.jdks()[version])

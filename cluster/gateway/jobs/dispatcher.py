@@ -454,15 +454,12 @@ class Dispatcher:
             self._timer.set(max(0.0, when - self._clock.seconds()), self.wake)
 
 
-# Counts the jobs that end sooner than the store can replace them, such as cached jobs.
-#
-# A window of two jobs for each slot limits a gateway to that many jobs for each claim. With a distant
-# database and such jobs, the slots would idle during most of each claim. So each of them widens the window
-# for a moment.
-
-
 class QuickJobs:
-    """The recent jobs that took less time than the last claim, up to `BATCH_MAX`."""
+    """The recent jobs that took less time than the last claim, up to `BATCH_MAX`, such as cached jobs.
+
+    A window of two jobs for each slot limits a gateway to that many jobs for each claim. With a distant
+    database, the slots would idle during most of each claim. So each such job widens the window for a moment.
+    """
 
     def __init__(self, clock: IReactorTime) -> None:
         self._clock = clock

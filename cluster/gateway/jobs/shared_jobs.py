@@ -37,7 +37,6 @@ class SharedJobs(Jobs):
     _returns_unstored = False
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """See `Jobs`."""
         super().__init__(*args, **kwargs)
         self._by_name: WeakValueDictionary[str, StoredJob] = WeakValueDictionary()
         """The jobs in use that were pending, by their names in notifications."""

@@ -9,14 +9,13 @@ takes over, the events of the previous attempt leave the log; `restarted` stands
 # IPushProducer's methods keep Twisted's spelling.
 from __future__ import annotations
 
-import base64
 from bisect import bisect_right
 from collections.abc import Callable, Iterator
 from itertools import chain
 
 import attrs
 import msgspec
-from msgspec import UNSET, UnsetType
+from msgspec import UNSET
 
 from twisted.internet.defer import Deferred
 from twisted.internet.interfaces import IPushProducer, IReactorTime
@@ -40,9 +39,9 @@ from cluster.core.jobs.gateway.output_assembler import (
     OutputChunk,
     OutputReset,
 )
-from cluster.gateway.api_results import unit_test_result
+from cluster.gateway.api_results import describe_output, unit_test_result
 from cluster.timer import Timer
-from cluster.wire.jobs import JobResult, LiveResults, Stream
+from cluster.wire.jobs import JobResult, LiveResults
 from cluster.wire.messages import Progressed
 
 EVENTS = "text/event-stream"
@@ -123,7 +122,6 @@ class EventLog:
         return self.ended and (number >= self._last or number % LIFE_EVENTS == LIFE_EVENTS - 1)
 
     def follow(self, reader: EventStream) -> None:
-        """Notify this reader of new events."""
         self._readers[reader] = None
 
     def unfollow(self, reader: EventStream) -> None:
@@ -234,27 +232,12 @@ class EventStream:
                 compiled = CompiledEvent(self._job, seconds, found.diagnostics, found.main_class, text)
                 self._write(entry.number, "compiled", compiled)
             case OutputChunk() as wrote:
-                self._write(entry.number, "output", self._output(wrote))
+                content = describe_output(wrote.stream, self._log.output.read(wrote))
+                output = OutputEvent(job=self._job, run=wrote.run, offset=wrote.offset, **content)
+                self._write(entry.number, "output", output)
             case LiveResults(listed, tests):
                 results = tuple(map(unit_test_result, tests))
                 self._write(entry.number, "tests", TestsEvent(self._job, listed, results))
-
-    def _output(self, wrote: OutputChunk) -> OutputEvent:
-        data = self._log.output.read(wrote)
-        text: str | UnsetType = UNSET
-        encoded: str | UnsetType = UNSET
-        try:
-            text = data.decode()
-        except UnicodeDecodeError:
-            encoded = base64.b64encode(data).decode()
-        return OutputEvent(
-            job=self._job,
-            run=wrote.run,
-            stream="stdout" if wrote.stream is Stream.STDOUT else "stderr",
-            offset=wrote.offset,
-            text=text,
-            base64=encoded,
-        )
 
     def _write(self, number: int, name: str, data: msgspec.Struct) -> None:
         """Write one event; its JSON has no line breaks, so that one `data:` line holds it."""

@@ -62,7 +62,6 @@ class StoreMonitor:
         self._timer.repeat(PROBE_S, self._probe)
 
     def stop(self) -> None:
-        """Stop probing."""
         self._timer.close()
 
     def _probe(self) -> Deferred[None]:

@@ -9,7 +9,7 @@ from cluster.api.display_choice import SLOW_DRAWING
 from cluster.api.schemas import ProgramResult, RunResult
 from cluster.gateway.hints.javac_errors import explain_escaped_source
 from cluster.gateway.mcp.long_texts import COMPILER_MAX, MESSAGE_MAX, truncate_middle
-from cluster.gateway.mcp.stack_traces import cause_of, find_location
+from cluster.gateway.mcp.stack_traces import find_location, list_causes
 from cluster.source.lexer import strip_code
 from cluster.wire import hints
 from cluster.wire.hints import Hint
@@ -163,7 +163,7 @@ def summarize_failure(run: RunResult, sources: Mapping[str, str]) -> str:
             remedy = "Look for a loop that prints without end, or print less"
             return join_sentences(f"The program was stopped: {message}", remedy)
         case Verdict.RUNTIME_ERROR:
-            cause = cause_of(run.stderr)
+            cause = "".join(list_causes(run.stderr)[-1:])
             caused_by = f", caused by {truncate_middle(cause, MESSAGE_MAX)}" if cause else ""
             location = find_location(run.stderr, sources)
             return join_sentences(

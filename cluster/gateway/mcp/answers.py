@@ -36,7 +36,6 @@ class Answer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     windows: tuple[WindowAnswer, ...] = ()
 
     def text(self) -> str:
-        """Render as plain text."""
         sections = (
             ("Compiler", self.compiler),
             ("run() returned", self.returned),
@@ -67,7 +66,6 @@ class TestAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     stderr: str = ""
 
     def text(self) -> str:
-        """Render as plain text."""
         lines = [f"{self.verdict}: {self.test}", *self.message.splitlines()]
         lines += [f"caused by {cause}" for cause in self.causes]
         lines += [f"at {self.at}"] if self.at else []
@@ -90,7 +88,6 @@ class JUnitAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     trace: TraceText = ""
 
     def text(self) -> str:
-        """Render as plain text."""
         parts = [self.summary, "\n".join(test.text() for test in self.tests)]
         if self.compiler.strip():
             parts.append(f"Compiler:\n{self.compiler.rstrip()}")
@@ -111,7 +108,6 @@ class Environment(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     memory_mib_max: float
 
     def text(self) -> str:
-        """Render as plain text."""
         packages = (f"  {name}: {', '.join(packages)}" for name, packages in self.libraries.items())
         libraries = ["Libraries, which an `import` is enough to use:", *packages]
         return "\n".join(

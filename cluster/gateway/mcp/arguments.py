@@ -135,8 +135,7 @@ class RunJava(Common, frozen=True, kw_only=True):
     def request(self) -> RunRequest:
         if self.source and _PATH.fullmatch(self.source):
             raise JobError("`source` has a file's name: pass the text of that file")
-        among_files = any(name.endswith(SOURCE_ENDING) for name in self.files or ())
-        if self.source is UNSET and not among_files:
+        if self.source is UNSET and not _sources(self.files or {}):
             raise JobError("there is no program: put it into `source`, or into `files` as Main.java")
         if self.compile_only and self.is_traced:
             raise JobError("with `compile_only` nothing runs, so there is no trace: leave it out")
@@ -155,7 +154,7 @@ class RunJava(Common, frozen=True, kw_only=True):
 
     def texts(self) -> Texts:
         """Return the program's sources, to quote lines of them; a single one has no name."""
-        files = {} if isinstance(self.files, UnsetType) else _sources(self.files)
+        files = _sources(self.files or {})
         return files if isinstance(self.source, UnsetType) else {"": self.source, **files}
 
 
@@ -192,7 +191,7 @@ class RunJUnit(Common, frozen=True, kw_only=True):
 
     def request(self) -> RunRequest:
         files = self.files
-        tests = {} if isinstance(self.test_files, UnsetType) else self.test_files
+        tests = self.test_files or {}
         if not _sources(files | tests):
             raise JobError(f"there are no Java files: {_SHAPE}")
         if self.protected is True and not (_sources(files) and _sources(tests)):
@@ -216,9 +215,7 @@ class RunJUnit(Common, frozen=True, kw_only=True):
 
     def texts(self) -> Texts:
         """Return the sources of program and tests, to quote lines of them."""
-        return _sources(self.files) | _sources(
-            {} if isinstance(self.test_files, UnsetType) else self.test_files
-        )
+        return _sources(self.files) | _sources(self.test_files or {})
 
 
 class TestProject(Asked, frozen=True, kw_only=True):

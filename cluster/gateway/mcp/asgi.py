@@ -7,7 +7,7 @@ to ask the node goes back to the reactor.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, MutableMapping
+from collections.abc import Awaitable, Callable, Coroutine, MutableMapping
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, suppress
 from threading import Thread
@@ -28,11 +28,7 @@ Application = Callable[
 
 
 class Bridge:
-    """An application in its thread.
-
-    Attributes:
-        failure: why there is no application, once that is known.
-    """
+    """An application in its thread."""
 
     def __init__(self, reactor: Any, make: Callable[[], AbstractAsyncContextManager[Application]]) -> None:
         """Start the thread, which calls `make` and serves the application until the reactor stops."""
@@ -40,9 +36,7 @@ class Bridge:
         self._make = make
         self._loop = asyncio.new_event_loop()
         self._ended = asyncio.Event()
-        self._application: Application | None = None
-        self._waiting: list[Deferred[None]] = []
-        self.failure: Exception | None = None
+        self._application: asyncio.Future[Application] = self._loop.create_future()
         thread = Thread(target=self._run, name="mcp", daemon=True)
         # Not "before": in that phase the node drains, and calls still need their responses.
         reactor.addSystemEventTrigger("during", "shutdown", self._stop)
@@ -50,35 +44,25 @@ class Bridge:
 
     async def answer(self, scope: Message, body: bytes) -> Reply:
         """Have a request answered, in the reactor's thread; cancelling this cancels the work for it."""
-        if self._application is None and self.failure is None:
-            ready: Deferred[None] = Deferred()
-            self._waiting.append(ready)
-            await ready
-        if self.failure is not None:
-            raise self.failure
         future = asyncio.run_coroutine_threadsafe(self._respond(scope, body), self._loop)
         return await _deferred(self._reactor, future)
 
-    async def in_reactor(self, call: Callable[[], Deferred[T] | T]) -> T:
+    async def in_reactor(self, call: Callable[[], Coroutine[Any, Any, T]]) -> T:
         """Make a call in the reactor's thread, from the application; cancelling this cancels its Deferred."""
-        done: asyncio.Future[T] = self._loop.create_future()
+        done: Future[T] = Future()
         running: list[Deferred[Any]] = []
 
         def settle(result: Any) -> None:
-            if done.done():
+            if not done.set_running_or_notify_cancel():
                 return
             if isinstance(result, Failure):
-                done.set_exception(result.value or RuntimeError("it failed"))
+                done.set_exception(result.value)
             else:
                 done.set_result(result)
 
-        def deliver(result: Any) -> None:
-            with suppress(RuntimeError):  # the loop has ended, and with it whoever waits
-                self._loop.call_soon_threadsafe(settle, result)
-
-        self._reactor.callFromThread(lambda: running.append(maybeDeferred(call).addBoth(deliver)))
+        self._reactor.callFromThread(lambda: running.append(maybeDeferred(call).addBoth(settle)))
         try:
-            return await done
+            return await asyncio.wrap_future(done)
         except asyncio.CancelledError:
             self._reactor.callFromThread(lambda: running[0].cancel())
             raise
@@ -90,25 +74,19 @@ class Bridge:
     async def _serve(self) -> None:
         try:
             async with self._make() as application:
-                self._reactor.callFromThread(self._begin, application, None)
+                self._application.set_result(application)
                 await self._ended.wait()
         except Exception as error:
-            self._reactor.callFromThread(self._begin, None, error)
-
-    def _begin(self, application: Application | None, failure: Exception | None) -> None:
-        self._application = application
-        self.failure = failure
-        waiting = self._waiting
-        self._waiting = []
-        for one in waiting:
-            one.callback(None)
+            if not self._application.done():  # each request then fails with this error
+                self._application.set_exception(error)
+            await self._ended.wait()
 
     def _stop(self) -> None:
         with suppress(RuntimeError):
             self._loop.call_soon_threadsafe(self._ended.set)
 
     async def _respond(self, scope: Message, body: bytes) -> Reply:
-        assert self._application is not None  # noqa: S101 (for the type checker: `answer` has waited for it)
+        application = await asyncio.shield(self._application)
         sent: list[Message] = []
         parts = [body]
 
@@ -121,7 +99,7 @@ class Bridge:
         async def send(message: Message) -> None:
             sent.append(message)
 
-        await self._application(scope, receive, send)
+        await application(scope, receive, send)
         start, *rest = sent
         content_type = dict(start["headers"]).get(b"content-type", b"").decode()
         return Reply(start["status"], b"".join(each.get("body", b"") for each in rest), content_type or TEXT)

@@ -23,7 +23,8 @@ from cluster.errors import JobError, Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.origins import Origins
-from cluster.gateway.core_bridge import JobResponse, SubmitOptions
+from cluster.gateway.cluster_view import ClusterView
+from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import shielded
 from cluster.gateway.mcp import MISSING
 from cluster.gateway.mcp.asgi import Application, Bridge
@@ -151,20 +152,15 @@ class Mcp(Interface[RouteContext]):
             program = program_of(asked, known.limits, known.limits_max, known.settings.source_bytes)
             if program.uploads:
                 resolve = partial(self._files.resolve, caller.name or "", ParsedRequest(program))
-                parsed: ParsedRequest = await self._bridge.in_reactor(
-                    lambda: Deferred.fromCoroutine(resolve())
-                )
-                program = parsed.program
+                program = (await self._bridge.in_reactor(resolve)).program
         except HttpProblem as problem:
             raise JobError(problem.detail) from problem
 
         options = SubmitOptions(
             tenant=caller.name or "", share=caller.share, correlation=context.scope[_CORRELATION]
         )
-        response: JobResponse = await self._bridge.in_reactor(
-            lambda: Deferred.fromCoroutine(known.run(program, options))
-        )
-        view = await self._bridge.in_reactor(known.node.view)
+        response = await self._bridge.in_reactor(partial(known.run, program, options))
+        view = await self._bridge.in_reactor(self._view)
         result = result_of(response, lambda: view)
         if isinstance(result, Problem):
             refusal = response.result if result.status == HTTPStatus.SERVICE_UNAVAILABLE else None
@@ -175,9 +171,12 @@ class Mcp(Interface[RouteContext]):
             raise Unavailable(result.detail if result.host_fault else f"{result.detail}; try again")
         return result
 
+    async def _view(self) -> ClusterView:
+        return self._context.node.view()
+
     async def runtimes(self) -> Runtimes:
         """Return what programs may use; called in the thread of the bridge."""
         known = self._context
         assert self._bridge is not None  # noqa: S101 (as above)
-        view = await self._bridge.in_reactor(known.node.view)
+        view = await self._bridge.in_reactor(self._view)
         return runtimes_of(view, known.settings, known.limits, known.limits_max)

@@ -23,7 +23,6 @@ class ProjectAnswer(msgspec.Struct, frozen=True, kw_only=True):
     report: Annotated[str, Meta(description="Compile errors, failed tests with their lines, and a summary.")]
 
     def text(self) -> str:
-        """Render as plain text."""
         return self.report
 
 

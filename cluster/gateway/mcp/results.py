@@ -38,7 +38,7 @@ def format_run_result(result: ProgramResult, sources: Mapping[str, str]) -> Answ
     compiler = _compiler_text(result) if advice.list_errors(result) else ""
     started = name_entry_point(result)
     if result.unit_tests:  # files without a `main` method, but with tests
-        summary = _tests_text(result, sources)
+        summary = msgspec.structs.replace(format_junit_result(result, sources), compiler="").text()
     elif result.verdict is Verdict.COMPILE_ERROR:
         summary = advice.summarize_compile_error(result)
     elif result.verdict is Verdict.OK:
@@ -90,7 +90,7 @@ def format_junit_result(
     result: ProgramResult, sources: Mapping[str, str], *, shows_passed_output: bool = False
 ) -> JUnitAnswer:
     """Return the result of `run_junit`; `sources` are the sender's texts by file name."""
-    tests = () if isinstance(result.unit_tests, msgspec.UnsetType) else result.unit_tests
+    tests = result.unit_tests or ()
     compiler = _compiler_text(result)
     if refusals := list_refusals(result):
         summary = "\n".join(("The tests are protected, and did not run:", *refusals[:TESTS_MAX], _OWN_CODE))
@@ -129,11 +129,6 @@ def _list_test_warnings(result: ProgramResult) -> list[str]:
         named = truncate_middle(", ".join(uses), MESSAGE_MAX)
         lines.append(f"If you do not trust the program: it could have influenced its tests through {named}.")
     return lines
-
-
-def _tests_text(result: ProgramResult, sources: Mapping[str, str]) -> str:
-    """Return what the tests' results say, without the compiler's messages."""
-    return msgspec.structs.replace(format_junit_result(result, sources), compiler="").text()
 
 
 def _test(test: UnitTestResult, sources: Mapping[str, str], *, shows_passed_output: bool) -> TestAnswer:

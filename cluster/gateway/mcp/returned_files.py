@@ -27,16 +27,14 @@ class FileAnswer(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     content: Annotated[str, Meta(description="The content of a text file.")] = ""
 
     def text(self) -> str:
-        """Render as plain text."""
         return f"File {self.name} ({self.note})" + (f":\n{self.content.rstrip()}" if self.content else "")
 
 
 def select_images(result: ProgramResult) -> list[ReturnedFile]:
     """Return the files that are attached as images."""
     files = (file for run in result.runs for file in run.files or ())
-    return [file for file in files if file.media_type in IMAGE_TYPES and file.size <= IMAGE_BYTES_MAX][
-        :IMAGES_MAX
-    ]
+    images = [file for file in files if file.media_type in IMAGE_TYPES and file.size <= IMAGE_BYTES_MAX]
+    return images[:IMAGES_MAX]
 
 
 def format_files(result: ProgramResult) -> tuple[FileAnswer, ...]:

@@ -75,11 +75,9 @@ class Cluster(Protocol):
 
         `context` is the HTTP request that the call came with, if any.
         """
-        ...
 
     async def runtimes(self) -> Runtimes:
         """Return what programs may use."""
-        ...
 
 
 class Folder(Protocol):
@@ -89,11 +87,9 @@ class Folder(Protocol):
 
     async def upload_jars(self, names: Sequence[str]) -> dict[str, DataAsked]:
         """Upload jars, given as paths or Maven coordinates; return them as a request names them."""
-        ...
 
     async def test_project(self, arguments: TestProject) -> ProjectAnswer:
         """Run the tests of a project; cancelling the call cancels them."""
-        ...
 
 
 def server_of(cluster: Cluster, folder: Folder | None = None) -> Server[Any]:
@@ -167,9 +163,8 @@ async def _run_main(
     if isinstance(arguments, RunJava) and not (arguments.display or arguments.compile_only):
         request = set_display(request, choose_display(request, arguments.texts().values()))
     if not request.unit_tests:
-        request = msgspec.structs.replace(
-            request, java=msgspec.structs.replace(request.java, statements=True)
-        )
+        java = msgspec.structs.replace(request.java, statements=True)
+        request = msgspec.structs.replace(request, java=java)
     result = await _insisted(cluster, request, context)
     started = result.compilation.main_class if result.compilation else ""
     if any(

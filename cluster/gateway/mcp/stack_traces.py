@@ -24,12 +24,6 @@ def list_causes(trace: str) -> list[str]:
     return _CAUSE.findall(trace[-TRACE_MAX:])
 
 
-def cause_of(trace: str) -> str:
-    """Return the innermost cause that a stack trace names; empty if it has none."""
-    found = list_causes(trace)
-    return found[-1] if found else ""
-
-
 def find_location(trace: str, sources: Mapping[str, str]) -> str:
     """Return where the sender's own code was when the innermost exception was thrown; empty if unknown.
 

@@ -21,7 +21,6 @@ class WindowAnswer(msgspec.Struct, frozen=True, kw_only=True):
     note: Annotated[str, Meta(description="Its size, and which image shows it.")]
 
     def text(self) -> str:
-        """Render as plain text."""
         return f'Window "{escape_controls(self.title)}" ({self.note})'
 
 
@@ -32,7 +31,6 @@ def select_pictures(result: ProgramResult) -> list[Picture]:
 
 
 def format_windows(result: ProgramResult) -> tuple[WindowAnswer, ...]:
-    """Describe each window."""
     first = len(select_images(result)) + 1
     notes = {each: f"attached image {number}" for number, each in enumerate(select_pictures(result), first)}
     omitted = f"not shown: a result has at most {IMAGES_MAX} images of {IMAGE_BYTES_MAX // MIB} MiB"

@@ -84,11 +84,7 @@ def resolve_copies(files: Files) -> Files:
 
 
 def sources_of(given: Files, where: str) -> tuple[Source, ...]:
-    """Return the sources among some files.
-
-    Raises:
-        HttpProblem: 422, as `program_files` does.
-    """
+    """Return the sources among some files, with the errors of `program_files`."""
     texts: dict[str, str] = {}
     for name, text in given.items():
         if not name.endswith(SOURCE_ENDING):
@@ -105,11 +101,7 @@ def sources_of(given: Files, where: str) -> tuple[Source, ...]:
 
 
 def data_of(given: Files, tmp_bytes: int, where: str) -> ProgramFiles:
-    """Return the files that are not sources.
-
-    Raises:
-        HttpProblem: 422, as `program_files` does.
-    """
+    """Return the files that are not sources, with the errors of `program_files`."""
     named: list[tuple[str, bytes]] = []
     hashes: dict[int, str] = {}
     for name, data in given.items():

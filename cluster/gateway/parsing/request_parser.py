@@ -41,6 +41,7 @@ class RequestParser:
 
     `refusal` returns why no callback may go to a URL, or an empty text. For `offload` see
     `RouteContext`. `complete` checks and adds the files that a program names by their hashes.
+    Each method raises `HttpProblem` if the sender may not send programs, or the request is wrong.
     """
 
     _access: Access
@@ -52,11 +53,6 @@ class RequestParser:
     _complete: Callable[[Request, ParsedRequest], Awaitable[ParsedRequest]]
 
     async def read(self, request: Request) -> ParsedRequest:
-        """Decode a request.
-
-        Raises:
-            HttpProblem: the sender may not send programs, or the request is wrong.
-        """
         caller = sender_of(request, self._access)
         body = body_of(request)
         kind = _kind_of(request)
@@ -64,11 +60,7 @@ class RequestParser:
         return await self._complete(request, self._sent(request, caller, asked, program, key_of(request)))
 
     async def read_message(self, request: Request, caller: Caller, body: bytes) -> ParsedRequest:
-        """Decode the request in a WebSocket's first message; its sender's rate has counted it.
-
-        Raises:
-            HttpProblem: the request is wrong.
-        """
+        """Decode the request in a WebSocket's first message; its sender's rate has counted it."""
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, RunRequest))
         if program.options.trace is not None:
             raise invalid(
@@ -77,11 +69,7 @@ class RequestParser:
         return await self._complete(request, self._sent(request, caller, asked, program, ""))
 
     async def read_job(self, request: Request) -> ParsedRequest | bytes:
-        """Decode a request to `/v1/jobs`, or return its JSON if that is a list.
-
-        Raises:
-            HttpProblem: as `read` does.
-        """
+        """Decode a request to `/v1/jobs`, or return its JSON if that is a list."""
         caller = sender_of(request, self._access)
         sent = body_of(request)
         kind = _kind_of(request)
@@ -92,11 +80,7 @@ class RequestParser:
         return await self._job(request, caller, asked, program, key_of(request))
 
     async def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
-        """Decode one program of several in a request.
-
-        Raises:
-            HttpProblem: as `read` does.
-        """
+        """Decode one program of several in a request."""
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, BatchedJob))
         check_grading_job(asked)
         caller = caller_of(request, self._access)

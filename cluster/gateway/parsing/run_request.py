@@ -7,7 +7,7 @@ import re
 import unicodedata
 from collections.abc import Mapping
 from http import HTTPStatus
-from typing import TypeVar
+from typing import Any, TypeVar
 
 import msgspec
 from msgspec import UNSET, UnsetType
@@ -57,11 +57,6 @@ WALL_PER_CPU = 2.0
 
 
 def read_request(body: bytes, content_type: str | None, content_encoding: str | None) -> RunRequest:
-    """Decode a body against the schema.
-
-    Raises:
-        HttpProblem: 415 for another type; 400 if the body is not JSON; 422 if it breaks the schema.
-    """
     return decode_json(json_of(body, content_type, content_encoding), RunRequest)
 
 
@@ -162,10 +157,11 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
         )
     program = _add_tracing(detect_unit_tests(program), request)
     program = _add_display(program, request)
-    if request.java.assertions is False:
-        options = msgspec.structs.replace(program.options, assertions_off=True)
-        return msgspec.structs.replace(program, options=options)
-    return program
+    return set_options(program, assertions_off=True) if request.java.assertions is False else program
+
+
+def set_options(program: Program, **changes: Any) -> Program:
+    return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, **changes))
 
 
 def _parse_uses(requested: UsesAsked) -> UseSearch:
@@ -200,23 +196,16 @@ def _add_display(program: Program, request: RunRequest) -> Program:
         return program
     if request.unit_tests is not False:
         raise invalid("$.display", "unit tests have no display: leave it out")
-    if display is not Display.CONSOLE:
-        _require_plain_run(request)
+    conflicts = [name for name in (*JUDGING_FIELDS, "trace") if getattr(request, name) not in (UNSET, False)]
+    if conflicts and display is not Display.CONSOLE:
+        raise invalid("$.display", f"a run with `{conflicts[0]}` has no windows: use `console` for dialogs")
     if "java.awt.headless" in (request.java.properties or {}):
         if display is not Display.AUTO:
             raise invalid("$.display", "`java.awt.headless` excludes a display: leave out one of the two")
         return program
     if program.unit_tests is not None:  # detected in the sources, which the client could not foresee
         return program
-    return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, display=display))
-
-
-def _require_plain_run(request: RunRequest) -> None:
-    conflicts = [name for name in JUDGING_FIELDS if getattr(request, name) is not UNSET]
-    if request.trace is not False:
-        conflicts.append("trace")
-    if conflicts:
-        raise invalid("$.display", f"a run with `{conflicts[0]}` has no windows: use `console` for dialogs")
+    return set_options(program, display=display)
 
 
 def _parse_jars(jars: Mapping[str, DataAsked] | UnsetType) -> tuple[tuple[Upload, ...], tuple[bytes, ...]]:
@@ -265,7 +254,11 @@ def _add_tracing(program: Program, request: RunRequest) -> Program:
     if request.trace is False:
         return program
     requested = request.trace if isinstance(request.trace, TraceAsked) else TraceAsked()
-    _refuse_grading(request)
+    for name in JUDGING_FIELDS:
+        if getattr(request, name) is not UNSET:
+            raise invalid(f"$.{name}", "a traced run is never graded: leave it out; input goes in `stdin`")
+    if isinstance(request.unit_tests, UnitTestsAsked) and request.unit_tests.variants is not UNSET:
+        raise invalid("$.unit_tests.variants", "a trace has one run: leave out one of the two")
     if program.unit_tests is not None and program.unit_tests.protected:
         raise invalid("$.unit_tests.protected", "a trace would reveal the tests: leave out one of the two")
     if program.unit_tests is not None and not requested.test:
@@ -276,16 +269,7 @@ def _add_tracing(program: Program, request: RunRequest) -> Program:
     tracing = Tracing(
         int(requested.steps), requested.keep == "last", lines, requested.test, requested.typed_input
     )
-    return msgspec.structs.replace(program, options=msgspec.structs.replace(program.options, trace=tracing))
-
-
-def _refuse_grading(request: RunRequest) -> None:
-    for name in JUDGING_FIELDS:
-        if getattr(request, name) is not UNSET:
-            raise invalid(f"$.{name}", "a traced run is never graded: leave it out; input goes in `stdin`")
-    tests = request.unit_tests
-    if isinstance(tests, UnitTestsAsked) and tests.variants is not UNSET:
-        raise invalid("$.unit_tests.variants", "a trace has one run: leave out one of the two")
+    return set_options(program, trace=tracing)
 
 
 def default_wall_s(cpu_s: float, default: Limits, maximum: Limits) -> float:

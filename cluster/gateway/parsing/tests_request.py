@@ -94,18 +94,10 @@ def tests_of(request: RunRequest, output_bytes: int, maximum: Limits) -> Tests:
         inputs.append(Input(test.args, stdin if isinstance(stdin, bytes) else b""))
         points = None if isinstance(test.points, UnsetType) else test.points
         cases.append(TestCase(expected if isinstance(expected, bytes) else None, test.name, points))
-    judging = _judging(
-        request,
-        cases,
-        any(upload.place == UploadTarget.EXPECTED for upload in uploads),
-        output_bytes,
-        maximum,
-    )
-    for place, helper in (
-        (UploadTarget.CHECKER, request.checker),
-        (UploadTarget.INTERACTOR, request.interactor),
-    ):
-        uploads.extend(_uploads(place, helper, maximum))
+    is_uploaded = any(upload.place == UploadTarget.EXPECTED for upload in uploads)
+    judging = _judging(request, cases, is_uploaded, output_bytes, maximum)
+    uploads += _uploads(UploadTarget.CHECKER, request.checker, maximum)
+    uploads += _uploads(UploadTarget.INTERACTOR, request.interactor, maximum)
     return Tests(tuple(inputs), judging, uploads=tuple(uploads))
 
 

@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable, Collection, Iterable
 from contextlib import AsyncExitStack
 from http import HTTPStatus
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
 from werkzeug.exceptions import HTTPException, MethodNotAllowed, NotFound
@@ -21,7 +21,6 @@ from klein import Klein
 from twisted.logger import Logger
 from twisted.python.failure import Failure
 from twisted.web.http import NO_BODY_CODES
-from twisted.web.iweb import IRequest
 from twisted.web.server import Request
 
 from cluster.api.job_store import JobStoreStatus
@@ -100,7 +99,6 @@ class NodeSite:
         self.klein.handle_errors(Exception)(self.failed)
 
     def routes(self) -> Iterable[Route]:
-        """Return all routes that the node serves."""
         return routes_of(self, self._drain, self._voters)
 
     @route("GET", "/v1/cluster", "getCluster", to=PUBLIC, **_CLUSTER)
@@ -259,28 +257,28 @@ class NodeSite:
         clock = self._context.clock
         needs_token = declared.to is TOKENS
 
-        async def handle(request: IRequest, **variables: str) -> bytes | None:
-            stop_watching = self.watch(cast(Request, request))
+        async def handle(request: Any, **variables: str) -> bytes | None:
+            stop_watching = self.watch(request)
             try:
                 return await respond(request, **variables)
             finally:
                 stop_watching()
 
-        async def respond(request: IRequest, **variables: str) -> bytes | None:
+        async def respond(request: Request, **variables: str) -> bytes | None:
             observer.opened(path)
             began = clock.seconds()
             if known is not None and request.args:
-                _report_parameters(cast(Request, request), known)
+                _report_parameters(request, known)
             try:
-                refusal = self.admit(cast(Request, request), path) if needs_token else None
-                reply = refusal or await endpoint(cast(Request, request), **variables)
+                refusal = self.admit(request, path) if needs_token else None
+                reply = refusal or await endpoint(request, **variables)
             finally:
                 observer.closed(path, clock.seconds() - began)
             if reply is None:
                 return None
             if reply.chunks is None and len(reply.body) <= LARGE:
-                return self._send(cast(Request, request), path, reply)
-            return await self._send_in_chunks(cast(Request, request), path, reply)
+                return self._send(request, path, reply)
+            return await self._send_in_chunks(request, path, reply)
 
         self._methods.setdefault(path, set()).update(methods)
         self.klein.route(path, methods=sorted(methods), endpoint=f"{min(methods)} {path}")(handle)
@@ -320,24 +318,21 @@ class NodeSite:
         found = self._any_template.fullmatch(path)
         return self._templates[found.lastindex - 1] if found and found.lastindex else OTHER
 
-    def failed(self, request: IRequest, failure: Failure) -> bytes:
+    def failed(self, request: Any, failure: Failure) -> bytes:
         """Turn every error of every endpoint into a response."""
-        known = cast(Request, request)
-        path = path_of(known)
+        path = path_of(request)
         error = failure.value
         if isinstance(error, MethodNotAllowed):
-            return self._wrong_method(known, path, error)
+            return self._wrong_method(request, path, error)
         if isinstance(error, NotFound):
-            return self._refuse(known, path, problem_reply(self.explain_unknown(path), plain=False))
+            return self._refuse(request, path, problem_reply(self.explain_unknown(path), plain=False))
         if isinstance(error, HTTPException):
             problem = HttpProblem(error.code or HTTPStatus.BAD_REQUEST, error.description or "bad request")
-        elif isinstance(error, ClusterError):
-            problem = problem_of(error)
         else:
-            problem = problem_of(ClusterError("unexpected"))
+            problem = problem_of(error if isinstance(error, ClusterError) else ClusterError("unexpected"))
         if problem.status == HTTPStatus.INTERNAL_SERVER_ERROR:
             self._log.failure("answering {route} failed", failure, route=self._route_of(path))
-        return self._refuse(known, path, problem_reply(problem, plain=path == COMPILE_AND_RUN))
+        return self._refuse(request, path, problem_reply(problem, plain=path == COMPILE_AND_RUN))
 
     def _wrong_method(self, request: Request, path: str, error: MethodNotAllowed) -> bytes:
         # If the path is itself a route, use its methods: a route with a variable part may match it too.

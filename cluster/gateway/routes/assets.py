@@ -45,16 +45,6 @@ _POINTER = (
 _TYPES = {".css": "text/css", ".js": "text/javascript", ".txt": "text/plain"}
 
 
-@attrs.frozen
-class _Asset:
-    """A file with its media type, its compressed form and its entity tag."""
-
-    media_type: str
-    body: bytes
-    compressed: bytes
-    tag: str
-
-
 @cache
 def read_pages(package: str) -> Mapping[str, bytes]:
     """Read a package's pages. Bundles (see `frontend`) replace their sources, which also work without them.
@@ -68,9 +58,8 @@ def read_pages(package: str) -> Mapping[str, bytes]:
 
 
 @cache
-def _prepare_asset(name: str, body: bytes) -> _Asset:
-    media_type = f"{_TYPES[PurePath(name).suffix]}; charset=utf-8"
-    return _Asset(media_type, body, gzip.compress(body, 6, mtime=0), hashlib.sha256(body).hexdigest()[:32])
+def _compress_and_tag(body: bytes) -> tuple[bytes, str]:
+    return gzip.compress(body, 6, mtime=0), hashlib.sha256(body).hexdigest()[:32]
 
 
 @cache
@@ -127,19 +116,21 @@ class Page:
         """Return a file of the web page."""
         if PurePath(name).suffix not in _TYPES or name not in self._files:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "the web page has no such file")
-        asset = _prepare_asset(name, self._files[name])
+        media_type = f"{_TYPES[PurePath(name).suffix]}; charset=utf-8"
+        body = self._files[name]
+        compressed, tag = _compress_and_tag(body)
         # A page of another release names another digest. It gets this file too, but must not keep it.
-        is_named_by_content = request.uri.endswith(f"?v={asset.tag}".encode())
+        is_named_by_content = request.uri.endswith(f"?v={tag}".encode())
         headers = {
             "Content-Security-Policy": _NO_FRAMES,
             "Access-Control-Allow-Origin": "*",  # every site may load these files: they hold no data
             "Cache-Control": _IMMUTABLE if is_named_by_content else "no-cache",
-            "ETag": f'W/"{asset.tag}"',
+            "ETag": f'W/"{tag}"',
             "Vary": "Accept-Encoding",
         }
-        if parse_etags(request.getHeader("If-None-Match")).contains_weak(asset.tag):
-            return Reply(HTTPStatus.NOT_MODIFIED, b"", asset.media_type, headers)
+        if parse_etags(request.getHeader("If-None-Match")).contains_weak(tag):
+            return Reply(HTTPStatus.NOT_MODIFIED, b"", media_type, headers)
         if parse_accept_header(request.getHeader("Accept-Encoding")).quality("gzip"):
             headers["Content-Encoding"] = "gzip"
-            return Reply(HTTPStatus.OK, asset.compressed, asset.media_type, headers, is_static=True)
-        return Reply(HTTPStatus.OK, asset.body, asset.media_type, headers, is_static=True)
+            body = compressed
+        return Reply(HTTPStatus.OK, body, media_type, headers, is_static=True)

@@ -9,6 +9,7 @@ from http import HTTPStatus
 
 import attrs
 import msgspec
+from msgspec.structs import replace
 
 from twisted.web.server import Request
 
@@ -116,13 +117,8 @@ class AssistRoutes:
             SourceDiagnostic(**msgspec.structs.asdict(each) | {"file": _match_name(each.file, names) or ""})
             for each in result.diagnostics
         )
-        hints = add_remedies(
-            (
-                msgspec.structs.replace(each, file=_match_name(each.file, names) or "")
-                for each in result.hints
-            ),
-            self._context.node.view,
-        )
+        named = [replace(each, file=_match_name(each.file, names) or "") for each in result.hints]
+        hints = add_remedies(named, self._context.node.view)
         return self._reply(DiagnosticsResponse(found, result.truncated, hints or msgspec.UNSET))
 
     @route("POST", COMPLETIONS, "getCompletions", FOUND_COMPLETIONS, CompletionsRequest, **_QUERY)
@@ -190,9 +186,6 @@ def _unwrap(result: JobResult | Refusal) -> QueryResult:
     raise Unavailable("no worker could analyze the sources in time: try again later", RETRY_S)
 
 
-# Turns a request for diagnostics or completions into a program with a query.
-
-
 def parse_query(request: DiagnosticsRequest, limits: Limits, maximum: Limits, source_bytes: int) -> Program:
     """Build the program that a run of these files would compile, and add the query.
 
@@ -202,7 +195,7 @@ def parse_query(request: DiagnosticsRequest, limits: Limits, maximum: Limits, so
     run = RunRequest(files=request.files, java=request.java, libraries=request.libraries)
     program = program_of(run, limits, maximum, source_bytes)
     cursor = _find_cursor(request, program.sources) if isinstance(request, CompletionsRequest) else None
-    return msgspec.structs.replace(program, files=(), uploads=(), query=Query(cursor))
+    return replace(program, files=(), uploads=(), query=Query(cursor))
 
 
 def _match_name(name: str, names: Sequence[str]) -> str | None:

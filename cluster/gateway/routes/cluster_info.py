@@ -7,6 +7,8 @@ lease (L3).
 
 from __future__ import annotations
 
+from operator import attrgetter
+
 import msgspec
 
 from cluster.api.job_store import JobStoreStatus
@@ -145,7 +147,7 @@ def as_json(view: ClusterView, job_store: JobStoreStatus | None = None) -> bytes
         state=own,
         ready=view.ready,
         not_ready_reason=view.not_ready_reason,
-        nodes=tuple(_node_info(view, node) for node in _in_order(view)),
+        nodes=tuple(_node_info(view, node) for node in sorted(view.nodes, key=attrgetter("id"))),
         job_store=job_store,
         health=view.health.condition,
         outage=view.health.outage,
@@ -164,14 +166,10 @@ def as_text(view: ClusterView) -> bytes:
     """Return a line such as `Server 3 - LEADER` for each live node; omit all others."""
     lines = [
         f"Server {node.id} - {_word(view, node)}\n"
-        for node in _in_order(view)
+        for node in sorted(view.nodes, key=attrgetter("id"))
         if node.id == view.me or (node.status in LIVE and node.state is not ShownState.LEFT)
     ]
     return "".join(lines).encode()
-
-
-def _in_order(view: ClusterView) -> list[NodeView]:
-    return sorted(view.nodes, key=lambda node: node.id)
 
 
 def _word(view: ClusterView, node: NodeView) -> str:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import base64
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
 from http import HTTPStatus
 from itertools import chain
-from typing import Literal
 
 import attrs
 import msgspec
@@ -28,6 +26,7 @@ from cluster.core.dialogue_events import (
     Waiting,
 )
 from cluster.errors import Unavailable
+from cluster.gateway.api_results import describe_output
 from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import JobResponse
@@ -39,6 +38,7 @@ from cluster.gateway.parsing.connect_messages import (
     require_window_display,
 )
 from cluster.gateway.parsing.request_parser import ParsedRequest
+from cluster.gateway.parsing.run_request import set_options
 from cluster.gateway.problems import HttpProblem, invalid, problem_document, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import describe_response
@@ -47,7 +47,7 @@ from cluster.gateway.routes.route import route
 from cluster.gateway.routes.socket_session import SocketSession, SocketSessions
 from cluster.gateway.unavailable_log import UnavailableLog
 from cluster.wire.hints import SILENT_SOUND
-from cluster.wire.jobs import Program, Stream, Verdict
+from cluster.wire.jobs import Program, Verdict
 from cluster.wire.windows import BUFFERED_EVENTS_MAX, EVENTS_PER_S_MAX
 
 OPENED = describe_response("The WebSocket is open: see docs/reference/http/interactive.md.", status=101)
@@ -112,8 +112,7 @@ class ConnectRoute:
     async def _enable_live_windows(self, request: Request, start: api.Start, program: Program) -> Program:
         """Return the program with live windows, unless the parser has made it headless, as unit tests are."""
         if program.options.display in WINDOW_DISPLAYS:
-            options = msgspec.structs.replace(program.options, live_windows=True)
-            return msgspec.structs.replace(program, options=options)
+            return set_options(program, live_windows=True)
         body = bytes(start.request)
         await self._context.offload(request, len(body), lambda: require_window_display(body))
         return program
@@ -161,13 +160,7 @@ def _translate(job: str, event: DialogueEvent) -> Iterator[api.LiveWindowsMessag
             hints = tuple(hint for hint in found.hints if hint.code == SILENT_SOUND)
             yield api.Compiled(job, found.seconds, found.diagnostics, found.main_class, hints=hints or UNSET)
         case Output(stream, offset, data):
-            name: Literal["stdout", "stderr"] = "stdout" if stream is Stream.STDOUT else "stderr"
-            output = partial(api.Output, job=job, run=0, stream=name, offset=offset)
-            try:
-                message = output(text=data.decode())
-            except UnicodeDecodeError:
-                message = output(base64=base64.b64encode(data).decode())
-            yield message
+            yield api.Output(job=job, run=0, offset=offset, **describe_output(stream, data))
         case Waiting(offset):
             yield api.Waiting(job, offset)
         case Restarted(reason):

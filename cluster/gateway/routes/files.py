@@ -24,7 +24,7 @@ from cluster.config.tokens import OWNER
 from cluster.core.shared.sizes import program_bytes
 from cluster.gateway.auth.audience import PROGRAMS
 from cluster.gateway.jobs.jobs import shielded, unavailable
-from cluster.gateway.parsing.data_files import disk_usage
+from cluster.gateway.parsing.data_files import disk_usage, total_disk_usage
 from cluster.gateway.parsing.request_parser import ParsedRequest
 from cluster.gateway.parsing.tests_request import UploadTarget
 from cluster.gateway.problems import (
@@ -241,15 +241,10 @@ class FileRoutes:
             if upload.place not in _INLINED
         )
         await self._jars.validate(tenant, [upload for upload in sized if upload.jar])
-        data_uploads = [upload for upload in sized if not upload.jar]
         program = msgspec.structs.replace(program, contents=())
         self._check(program, sized, parsed.has_tests)
-        usage = sum(
-            disk_usage(upload.name, upload.size)
-            for upload in data_uploads
-            if upload.place == UploadTarget.FILES
-        )
-        usage += sum(disk_usage(file.name, len(file.data)) for file in program.files)
+        usage = sum(disk_usage(upload.name, upload.size) for upload in sized if _is_data_file(upload))
+        usage += total_disk_usage(program.files)
         if usage > self._limits_max.tmp_bytes:
             raise invalid(
                 "$.files", f"the files take {usage} bytes: at most {self._limits_max.tmp_bytes} are allowed"
@@ -260,9 +255,7 @@ class FileRoutes:
     @staticmethod
     def _check(program: Program, uploads: Sequence[Upload], has_tests: bool) -> None:
         """Refuse a program that would not fit a frame with one of its tests."""
-        shared = sum(
-            upload.size for upload in uploads if upload.place == UploadTarget.FILES and not upload.jar
-        )
+        shared = sum(upload.size for upload in uploads if _is_data_file(upload))
         allowed = PROGRAM_MAX + (INPUT_MAX if has_large_input(program) else 0)  # which is sent in parts
         tests: dict[int, int] = {0: 0}
         for upload in uploads:
@@ -309,6 +302,10 @@ def _store(tenant: str, data: bytes, now: float, database: JobStore) -> bool | N
     return database.put_file(tenant, hashlib.sha256(data).hexdigest(), data, now)
 
 
+def _is_data_file(upload: Upload) -> bool:
+    return upload.place == UploadTarget.FILES and not upload.jar
+
+
 def _path_of(upload: Upload, has_tests: bool) -> str:
     """Return the JSON path at which the request references an upload."""
     if upload.place in {UploadTarget.STDIN, UploadTarget.EXPECTED}:
@@ -323,11 +320,7 @@ def _with_files(program: Program, contents: Mapping[str, bytes]) -> Program:
     """Inline the uploads that workers do not fetch: those of unit tests, a checker or an interactor."""
 
     def files(place: str, known: Sequence[DataFile]) -> tuple[DataFile, ...]:
-        more = [
-            DataFile(upload.name, contents[upload.sha256])
-            for upload in program.uploads
-            if upload.place == place
-        ]
+        more = (DataFile(each.name, contents[each.sha256]) for each in program.uploads if each.place == place)
         return tuple(sorted((*known, *more), key=lambda file: file.name))
 
     def with_uploads(place: str, helper: Helper | None) -> Helper | None:

@@ -74,7 +74,6 @@ def _describe_content(forms: Iterable[type | str | Description]) -> dict[str, An
 
 
 def list_of(kind: type) -> dict[str, Any]:
-    """Return the schema of a list."""
     return {"type": "array", "items": kind}
 
 

@@ -22,10 +22,13 @@ PEER_TIMEOUT_S = 5.0
 PEER_LOG_MAX = 8 * 1024 * 1024
 """Bytes taken from another node's log at most."""
 
-_BAD_GATEWAY = 502
 _FORWARDED = frozenset({200, 400, 401, 403, 404, 409, 429, 503})
 _HOST = re.compile(r"[A-Za-z0-9._:-]+")
 """Pattern for a host name or address; other characters could make the URL name another path or host."""
+
+
+def _fail(node: NodeView, text: str) -> HttpProblem:
+    return HttpProblem(HTTPStatus.BAD_GATEWAY, f"node {node.id} {text}")
 
 
 class PeerClient:
@@ -43,7 +46,7 @@ class PeerClient:
         """
         reply = await self.forward(node, "GET", f"/logs/{kind.value}?lines={lines}", authorization)
         if reply.status != HTTPStatus.OK:
-            raise HttpProblem(_BAD_GATEWAY, f"node {node.id} can't be reached: it answered {reply.status}")
+            raise _fail(node, f"can't be reached: it answered {reply.status}")
         return reply.body
 
     async def forward(self, node: NodeView, method: str, target: str, authorization: str | None) -> Reply:
@@ -53,11 +56,9 @@ class PeerClient:
             HttpProblem: 502, the node can't be reached, or its response is another one, late or too large.
         """
         if not node.http or not node.host:
-            raise HttpProblem(_BAD_GATEWAY, f"node {node.id} has no HTTP port: read its log on its host")
+            raise _fail(node, "has no HTTP port: read its log on its host")
         if not _HOST.fullmatch(node.host):  # a worker outside the configuration reports its own host
-            raise HttpProblem(
-                _BAD_GATEWAY, f"node {node.id} reports an invalid address: read its log on its host"
-            )
+            raise _fail(node, "reports an invalid address: read its log on its host")
         host = f"[{node.host}]" if ":" in node.host else node.host
         url = f"http://{host}:{node.http}{target}"
         response = Deferred.fromCoroutine(self._send(method, url, authorization))
@@ -67,12 +68,10 @@ class PeerClient:
         except CancelledError:
             raise
         except DeferredTimeout as error:
-            raise HttpProblem(
-                _BAD_GATEWAY, f"node {node.id} did not answer within {PEER_TIMEOUT_S:g} s"
-            ) from error
+            raise _fail(node, f"did not answer within {PEER_TIMEOUT_S:g} s") from error
         except Exception as error:
             reason = str(error) or type(error).__name__
-            raise HttpProblem(_BAD_GATEWAY, f"node {node.id} can't be reached: {reason}") from error
+            raise _fail(node, f"can't be reached: {reason}") from error
 
     async def _send(self, method: str, url: str, authorization: str | None) -> Reply:
         headers = Headers({} if authorization is None else {"Authorization": [authorization]})

@@ -21,6 +21,7 @@ from itertools import chain
 from typing import cast
 from urllib.parse import quote
 
+import attrs
 import msgspec
 from msgspec import UNSET, UnsetType
 
@@ -124,7 +125,7 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
             status = HTTPStatus.BAD_REQUEST  # as for all that is wrong with a program here
         return Reply(status, f"{result.reason.value}: {result.message}\n".encode(), TEXT, headers)
     run = _decisive_run(result)
-    if truncated := _truncated(run):
+    if truncated := ", ".join(name for name in ("stdout", "stderr") if getattr(run, f"{name}_truncated")):
         headers["X-Output-Truncated"] = truncated
     text = _result(result, run) if result.verdict is Verdict.OK else _failure_text(result, run, hint)
     if result_bytes(result) > LARGE:
@@ -134,10 +135,8 @@ def job_reply(response: JobResponse, hint: str = "") -> Reply:
 
 def _decisive_run(outcome: JobResult) -> Run:
     """The run that gave the outcome its verdict; an empty one where nothing ran."""
-    for run in outcome.runs:
-        if run.verdict is outcome.verdict:
-            return run
-    return outcome.runs[0] if outcome.runs else Run(outcome.verdict)
+    first = outcome.runs[0] if outcome.runs else Run(outcome.verdict)
+    return next((run for run in outcome.runs if run.verdict is outcome.verdict), first)
 
 
 def _result(outcome: JobResult, run: Run) -> Iterator[bytes]:
@@ -185,11 +184,6 @@ def _on_lines_of_their_own(*parts: Iterable[bytes]) -> Iterator[bytes]:
             yield chunk
 
 
-def _truncated(run: Run) -> str:
-    streams = (("stdout", run.stdout_truncated), ("stderr", run.stderr_truncated))
-    return ", ".join(name for name, truncated in streams if truncated)
-
-
 def _timing(queue_s: float, compile_s: float, run_s: float) -> str:
     """`Server-Timing`, in milliseconds."""
     phases = (("queue", queue_s), ("compile", compile_s), ("run", run_s))
@@ -209,9 +203,7 @@ def large_outcome(response: JobResponse | None) -> JobResult | None:
     result = None if response is None else response.result
     if not isinstance(result, JobResult) or result_bytes(result) <= LARGE:
         return None
-    if result.verdict in OURS and not (result.runs or result.unit_tests):
-        return None
-    return result
+    return None if result.verdict in OURS and not (result.runs or result.unit_tests) else result
 
 
 def result_of(response: JobResponse, view: View = None, *, runs: bool = True) -> ProgramResult | Problem:
@@ -280,17 +272,14 @@ def json_reply(response: JobResponse, view: View = None) -> Reply:
     large = large_outcome(response)
     result = result_of(response, view, runs=large is None)
     body = encode_line(result)
-    status = HTTPStatus.OK
-    kind = JSON
-    cause = ""
+    reply = Reply(HTTPStatus.OK, body, JSON, job_headers(response))
     if isinstance(result, Problem):
-        cause = result.detail
-        status = status_of(response.result)
-        kind = PROBLEM
-    if large is not None:
-        chunks = BodyChunks(with_runs(body, large), large, result_bytes(large))
-        return Reply(status, b"", kind, job_headers(response), chunks)
-    return Reply(status, body, kind, job_headers(response), cause=cause)
+        reply = Reply(status_of(response.result), body, PROBLEM, reply.headers, cause=result.detail)
+    if large is None:
+        return reply
+    return attrs.evolve(
+        reply, body=b"", chunks=BodyChunks(with_runs(body, large), large, result_bytes(large))
+    )
 
 
 def _problem(job: str, result: JobResult | Refusal) -> Problem:

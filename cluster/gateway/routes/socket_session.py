@@ -17,19 +17,19 @@ from twisted.web.server import Request
 from cluster.api.interactive import MESSAGE_BYTES_MAX
 from cluster.core.dialogue_events import DialogueEvent, Output, Painted
 from cluster.core.shared.quota import Quota
-from cluster.core.shared.sizes import frame_bytes, result_bytes
+from cluster.core.shared.sizes import frame_bytes
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.dialogue import Dialogue, InputRefused, check_interactive
 from cluster.gateway.problems import HttpProblem
-from cluster.gateway.routes.context import RouteContext
+from cluster.gateway.routes.context import RouteContext, weigh_response
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
 from cluster.gateway.server.body_stream import LARGE, RESPONSE_BYTES_MAX
 from cluster.gateway.server.connection import HttpConnection
 from cluster.gateway.server.requests import address_of, sender_of
 from cluster.gateway.server.websocket import WebSocket, accept
-from cluster.wire.jobs import JobResult, Program
+from cluster.wire.jobs import Program
 
 START_S = 10.0
 """Time for the first message, from the handshake."""
@@ -243,7 +243,7 @@ class SocketSession:
 
 def _size(item: DialogueEvent | JobResponse) -> int:
     if isinstance(item, JobResponse):
-        return result_bytes(item.result) if isinstance(item.result, JobResult) else 0
+        return weigh_response(item)
     if isinstance(item, Painted):
         return _EVENT_BYTES + frame_bytes(item.frame)
     return _EVENT_BYTES + (len(item.data) if isinstance(item, Output) else 0)

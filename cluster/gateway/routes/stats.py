@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import math
+from bisect import bisect_left
 from collections import Counter, deque
+from itertools import accumulate
 
 import attrs
 
@@ -46,12 +48,9 @@ class RollingStats:
             self._intervals.append(_Interval(number))
         interval = self._intervals[-1]
         interval.answers += 1
-        if not ok:
-            interval.failures += 1
-        if cluster_failed:
-            interval.cluster_failures += 1
-        if cached:
-            interval.cached += 1
+        interval.failures += not ok
+        interval.cluster_failures += cluster_failed
+        interval.cached += cached
         interval.classes[_class_of(seconds)] += 1
 
     def snapshot(self, now: float) -> Stats:
@@ -90,10 +89,6 @@ def _class_of(seconds: float) -> int:
 
 def _percentile(classes: Counter[int], share: float) -> float:
     """Return the upper end of the latency class in which that share of all responses is reached."""
-    wanted = math.ceil(share * classes.total())
-    reached = 0
-    for number in sorted(classes):
-        reached += classes[number]
-        if reached >= wanted:
-            return round_time(float(_SMALLEST_S * _GROWTH**number))
-    raise AssertionError("an interval without an answer")
+    numbers = sorted(classes)
+    at = bisect_left([*accumulate(map(classes.__getitem__, numbers))], math.ceil(share * classes.total()))
+    return round_time(float(_SMALLEST_S * _GROWTH ** numbers[at]))

@@ -238,8 +238,8 @@ def _run_spec(body: bytes) -> dict[str, Any]:
         data = parse_json(json_of(body))
     except JsonLimitError as error:
         raise BadRequest(f"Non-JSON post data received: {error}") from error
-    except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise BadRequest("Non-JSON post data received") from error
+    except (msgspec.DecodeError, UnicodeDecodeError):
+        data = None
     if not isinstance(data, dict):
         raise BadRequest("Non-JSON post data received")
     spec = data.get("run_spec")
@@ -250,13 +250,10 @@ def _run_spec(body: bytes) -> dict[str, Any]:
 
 def _release(language: str, releases: Mapping[int, str]) -> int:
     """Return the feature release that a language such as `java21` names; 0 for `java`."""
-    name = language.lower()
-    if name == _LANGUAGE:
-        return 0
-    for release in releases:
-        if name == f"{_LANGUAGE}{release}":
-            return release
-    raise BadRequest(f"Language '{language[:40]}' is not known")
+    known = {_LANGUAGE: 0} | {f"{_LANGUAGE}{release}": release for release in releases}
+    if language.lower() not in known:
+        raise BadRequest(f"Language '{language[:40]}' is not known")
+    return known[language.lower()]
 
 
 def _option_text(given: Any) -> str:
@@ -362,11 +359,8 @@ def _clean(data: bytes) -> str:
         return "".join(part.decode("latin-1").translate(_ESCAPED) for part in slices)
 
 
-# Jobe's `runargs`: it joins them with spaces, and `sh` splits the result into arguments.
-
-
 def split_runargs(given: object, ignored: Ignored) -> tuple[str, ...]:
-    """Split at white space and remove quotes. Other shell syntax stays text, and is reported.
+    """Split as `sh` does in Jobe, at white space and quotes. Other shell syntax stays text, and is reported.
 
     Raises:
         ValueError: the arguments cannot be passed; the message completes "The runargs ...".

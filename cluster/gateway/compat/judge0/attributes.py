@@ -361,14 +361,13 @@ class _Parser:
             number = float("nan")
         if not math.isfinite(number) or isinstance(value, bool):
             self.wrong(name, "is not a number")
-            return default
-        if least is not None and number < least:
+        elif least is not None and number < least:
             self.wrong(name, f"must be greater than or equal to {written(least)}")
-            return default
-        if most is not None and number > most:
+        elif most is not None and number > most:
             self.wrong(name, f"must be less than or equal to {written(most)}")
-            return default
-        return number
+        else:
+            return number
+        return default
 
     def _bytes(self, name: str, encoded: bool) -> bytes | None:
         value = self._get(name)

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any
-
-import attrs
 
 from cluster.gateway.compat.judge0.attributes import Given
 from cluster.gateway.jobs.batches import JobBatches
-from cluster.gateway.jobs.jobs import Jobs
 from cluster.gateway.problems import BadRequest
 from cluster.gateway.store.listing import START, JobFilter
 
@@ -24,41 +20,23 @@ def label_of(tenant: str | None) -> str:
     return f"judge0 {tenant}" if tenant else ""
 
 
-@attrs.frozen
-class Page:
-    """The ids of the jobs on one page, and the response's `meta`."""
+async def list_page(batches: JobBatches, tenant: str, given: Given) -> tuple[list[str], dict[str, Any]]:
+    """Return the ids of the jobs on the page that `page` and `per_page` name, and the response's `meta`.
 
-    jobs: Sequence[str]
-    meta: dict[str, Any]
-
-
-class OwnSubmissions:
-    """The submissions of each tenant."""
-
-    def __init__(self, jobs: Jobs) -> None:
-        self._many = JobBatches(jobs)
-
-    async def page(self, tenant: str, given: Given) -> Page:
-        """Return the page that the parameters `page` and `per_page` name.
-
-        Raises:
-            BadRequest: one of them is out of its range; the text is Judge0's.
-        """
-        page = _number(given, "page", 1, COUNTED_MAX)
-        size = _number(given, "per_page", PER_PAGE, PER_PAGE_MAX)
-        wanted = JobFilter(tenant=tenant, label=label_of(tenant))
-        found = (await self._many.page(wanted, START, COUNTED_MAX)).jobs
-        last = -(-len(found) // size)
-        return Page(
-            [job.id for job in found[(page - 1) * size : page * size]],
-            {
-                "current_page": page,
-                "next_page": page + 1 if page < last else None,
-                "prev_page": page - 1 if page > 1 else None,
-                "total_pages": max(last, 1),
-                "total_count": len(found),
-            },
-        )
+    Raises:
+        BadRequest: a parameter is out of its range; the text is Judge0's.
+    """
+    page = _number(given, "page", 1, COUNTED_MAX)
+    size = _number(given, "per_page", PER_PAGE, PER_PAGE_MAX)
+    found = (await batches.page(JobFilter(tenant=tenant, label=label_of(tenant)), START, COUNTED_MAX)).jobs
+    last = -(-len(found) // size)
+    return [job.id for job in found[(page - 1) * size : page * size]], {
+        "current_page": page,
+        "next_page": page + 1 if page < last else None,
+        "prev_page": page - 1 if page > 1 else None,
+        "total_pages": max(last, 1),
+        "total_count": len(found),
+    }
 
 
 def _number(given: Given, name: str, default: int, most: int) -> int:

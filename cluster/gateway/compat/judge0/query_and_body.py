@@ -119,8 +119,8 @@ def _decoded(body: bytes) -> Parameters:
         data = parse_json(json_of(body))
     except JsonLimitError as error:
         raise ValueError(error.detail) from error
-    except (msgspec.DecodeError, UnicodeDecodeError) as error:
-        raise ValueError(NO_JSON) from error
+    except (msgspec.DecodeError, UnicodeDecodeError):
+        data = None
     if not isinstance(data, dict):
-        raise ValueError(NO_JSON)  # one kind of error for one kind of refusal
+        raise ValueError(NO_JSON)
     return data

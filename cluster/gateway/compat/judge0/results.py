@@ -38,6 +38,13 @@ STATUSES: Mapping[int, str] = {
 
 
 _BY_SIGNAL: Mapping[int, int] = {11: SIGSEGV, 25: SIGXFSZ, 8: SIGFPE, 6: SIGABRT}
+_BY_VERDICT: Mapping[Verdict, int] = {
+    Verdict.OK: ACCEPTED,
+    Verdict.TIME_LIMIT: TIME_LIMIT,
+    Verdict.OUTPUT_LIMIT: SIGXFSZ,
+    Verdict.RUNTIME_ERROR: NZEC,
+    Verdict.MEMORY_LIMIT: NZEC,
+}
 _FILE_SIZE_SIGNAL = 25
 
 DEFAULT_FIELDS = ("token", "time", "memory", "stdout", "stderr", "compile_output", "message", "status")
@@ -93,8 +100,7 @@ def ended_of(response: JobResponse, submission: Submission) -> Ended:
     if result.verdict is Verdict.COMPILE_ERROR:
         return Ended(status=COMPILATION_ERROR, compile_output=compiled or result.message.encode())
     if run is not None and run.detail == "compile":
-        late = b"Compilation time limit exceeded."
-        return Ended(status=COMPILATION_ERROR, compile_output=late)
+        return Ended(status=COMPILATION_ERROR, compile_output=b"Compilation time limit exceeded.")
     if run is None:
         return Ended(status=INTERNAL_ERROR, message=(result.message or result.verdict.value).encode())
     merged = submission.redirect_stderr_to_stdout
@@ -113,7 +119,7 @@ def ended_of(response: JobResponse, submission: Submission) -> Ended:
         stderr=stderr or None,
         compile_output=compiled,
         message=_message(run, status),
-        exit_code=run.exit_code if run.exit_code is not None else 0,
+        exit_code=run.exit_code or 0,
         exit_signal=_FILE_SIZE_SIGNAL if status == SIGXFSZ else run.signal,
         time=sum(one.cpu_s for one in result.runs) / len(result.runs),
         wall_time=sum(one.wall_s for one in result.runs) / len(result.runs),
@@ -156,8 +162,8 @@ def document(
         "time": _decimal(reported.time),
         "wall_time": _decimal(reported.wall_time),
         "memory": reported.memory,
-        "created_at": _moment(moments.created),
-        "finished_at": _moment(moments.finished),
+        "created_at": format_time(moments.created),
+        "finished_at": format_time(moments.finished),
         filesystem.FIELD: (
             filesystem.encode_archive(reported.run) if reported.run and filesystem.FIELD in fields else None
         ),
@@ -228,26 +234,15 @@ def fields_of(asked: str) -> tuple[tuple[str, ...], tuple[str, ...]]:
 
 def _decisive_run(outcome: JobResult) -> Run | None:
     """Return the run that decides the result: the first one that did not end well, else the last."""
-    for run in outcome.runs:
-        if run.verdict is not Verdict.OK:
-            return run
-    return outcome.runs[-1] if outcome.runs else None
+    last = outcome.runs[-1] if outcome.runs else None
+    return next((run for run in outcome.runs if run.verdict is not Verdict.OK), last)
 
 
 def _status(run: Run) -> int:
-    if run.verdict is Verdict.OK:
-        return ACCEPTED
-    if run.verdict is Verdict.TIME_LIMIT:
-        return TIME_LIMIT
-    if run.verdict is Verdict.OUTPUT_LIMIT:
-        return SIGXFSZ
-    if run.verdict is Verdict.RUNTIME_ERROR or (
-        run.verdict is Verdict.MEMORY_LIMIT and run.exit_code is not None
-    ):
-        return NZEC
-    if run.verdict in {Verdict.SIGNALLED, Verdict.MEMORY_LIMIT}:
+    is_killed = run.verdict is Verdict.MEMORY_LIMIT and run.exit_code is None
+    if is_killed or run.verdict is Verdict.SIGNALLED:
         return _BY_SIGNAL.get(run.signal or 0, OTHER)
-    return INTERNAL_ERROR
+    return _BY_VERDICT.get(run.verdict, INTERNAL_ERROR)
 
 
 def _message(run: Run, status: int) -> bytes | None:
@@ -297,7 +292,7 @@ def _decimal(seconds: float | None) -> str | None:
     return None if seconds is None else f"{seconds:.3f}"
 
 
-def _moment(seconds: float | None) -> str | None:
+def format_time(seconds: float | None) -> str | None:
     if seconds is None:
         return None
     text = datetime.fromtimestamp(seconds, UTC).isoformat(timespec="milliseconds")

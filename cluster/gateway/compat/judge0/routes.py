@@ -25,10 +25,11 @@ from cluster.gateway.compat.judge0 import filesystem
 from cluster.gateway.compat.judge0 import results as judge0_results
 from cluster.gateway.compat.judge0.about import UNKNOWN, Judge0About
 from cluster.gateway.compat.judge0.attributes import Given, Rejected, Submission
-from cluster.gateway.compat.judge0.listing import OwnSubmissions, label_of
+from cluster.gateway.compat.judge0.listing import label_of, list_page
 from cluster.gateway.compat.judge0.query_and_body import Parameters, parameters_of
 from cluster.gateway.compat.judge0.results import NotText, Timestamps
 from cluster.gateway.compat.judge0.statistics import Statistics
+from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest, Unsupported
 from cluster.gateway.jobs.stored_job import StoredJob
 from cluster.gateway.parsing.ignored_input import bounded_items, ignored_headers
@@ -82,7 +83,7 @@ class Judge0(Interface[CompatContext]):
         self.body_paths = dict.fromkeys(("/submissions", "/submissions/batch"), Access.spend)
         context.callbacks.describe.append(self._describe)
         context.jobs.on_end.append(self._count)
-        self._own = OwnSubmissions(context.jobs)
+        self._batches = JobBatches(context.jobs)
         self._statistics = Statistics()
         self._about = Judge0About(context, self._statistics)
 
@@ -158,10 +159,10 @@ class Judge0(Interface[CompatContext]):
         fields = _fields(given)
         caller = self._context.caller(request)
         self._context.access.read(caller)
-        page = await self._own.page(caller.name or "", given)
-        found = await _together(self._context.jobs.get(job) for job in page.jobs)
+        ids, meta = await list_page(self._batches, caller.name or "", given)
+        found = await _together(self._context.jobs.get(job) for job in ids)
         jobs = [job for job in found if job is not None]
-        return await self._reply_with_all(jobs, fields, {"meta": page.meta}, base64=base64)
+        return await self._reply_with_all(jobs, fields, {"meta": meta}, base64=base64)
 
     @route("GET", "/submissions/<token>", to=PROGRAMS)
     async def show(self, request: Request, token: str) -> Reply:
@@ -288,8 +289,7 @@ class Judge0(Interface[CompatContext]):
         return None if _note_of(job) is None else job
 
     async def _find(self, request: Request, token: str) -> StoredJob:
-        job = await self._known(token, self._context.caller(request))
-        if job is None:
+        if (job := await self._known(token, self._context.caller(request))) is None:
             raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such submission")
         return job
 
@@ -328,8 +328,7 @@ class Judge0(Interface[CompatContext]):
         try:
             return await self._context.jobs.offloader.run(size, tenant, encode)
         except NotText as error:
-            text = judge0_results.NOT_TEXT.format(what="one or more submissions")
-            raise BadRequest(text) from error
+            raise BadRequest(judge0_results.NOT_TEXT.format(what="one or more submissions")) from error
 
     def _count(self, job: StoredJob) -> None:
         note = _note_of(job)

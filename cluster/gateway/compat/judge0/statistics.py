@@ -10,7 +10,7 @@ from datetime import UTC, date, datetime, timedelta
 from typing import Any
 
 from cluster.gateway.compat.judge0.attributes import language_name
-from cluster.gateway.compat.judge0.results import STATUSES
+from cluster.gateway.compat.judge0.results import STATUSES, format_time
 
 DAYS = 30
 _UNITS = ("bytes", "kB", "MB", "GB", "TB")
@@ -39,9 +39,8 @@ class Statistics:
 
     def document(self, now_s: float, version: str, size: int) -> dict[str, Any]:
         """Return the response; `now_s` is Unix time, `version` the default JDK's, `size` the stored bytes."""
-        now = datetime.fromtimestamp(now_s, UTC)
-        today = now.date()
-        moment = now.isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        today = datetime.fromtimestamp(now_s, UTC).date()
+        moment = format_time(now_s)
         earlier = [today - timedelta(days) for days in range(1, DAYS + 1)]
         return {
             "created_at": moment,
@@ -65,9 +64,8 @@ class Statistics:
 
 def _written(size: int) -> str:
     """Return a size such as `17 MB`."""
-    amount = size
     unit = 0
-    while amount >= _MOST and unit < len(_UNITS) - 1:
-        amount = amount // _STEP
-        unit = unit + 1
-    return f"{amount} {_UNITS[unit]}"
+    while size >= _MOST and unit < len(_UNITS) - 1:
+        size //= _STEP
+        unit += 1
+    return f"{size} {_UNITS[unit]}"

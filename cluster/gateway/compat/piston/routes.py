@@ -45,22 +45,14 @@ class Piston(Interface[CompatContext]):
     @route("GET", "/runtimes", to=PUBLIC)
     async def runtimes(self, _request: Request) -> Reply:
         """List the runtimes: one for each JDK in the cluster."""
-        return encode_reply(
-            [
-                {"language": piston.LANGUAGE, "version": version, "aliases": list(piston.ALIASES)}
-                for version in self._context.versions()
-            ]
-        )
+        entry = {"language": piston.LANGUAGE, "version": "", "aliases": []}
+        return encode_reply([entry | {"version": version} for version in self._context.versions()])
 
     @route("GET", "/packages", to=PUBLIC)
     async def packages(self, _request: Request) -> Reply:
         """List the JDKs as packages, all installed."""
-        return encode_reply(
-            [
-                {"language": piston.LANGUAGE, "language_version": version, "installed": True}
-                for version in self._context.versions()
-            ]
-        )
+        entry = {"language": piston.LANGUAGE, "language_version": "", "installed": True}
+        return encode_reply([entry | {"language_version": version} for version in self._context.versions()])
 
     @route("POST", "/packages", to=PUBLIC)
     async def install(self, request: Request) -> Reply:

@@ -39,8 +39,6 @@ from cluster.wire.jobs import (
 from cluster.wire.runtimes import feature_release
 
 LANGUAGE = "java"
-ALIASES: tuple[str, ...] = ()
-
 MILLISECONDS = 1000
 
 _STATUS: Mapping[Verdict, str] = {
@@ -53,18 +51,13 @@ _STATUS: Mapping[Verdict, str] = {
     Verdict.OUTPUT_LIMIT: "OL",
 }
 _KILLED = "SIGKILL"
-_FIELDS = (
-    "language",
-    "version",
-    "files",
-    "stdin",
-    "args",
-    "run_timeout",
-    "run_cpu_time",
-    "run_memory_limit",
-    "compile_timeout",
-    "compile_cpu_time",
-)
+_TIME_LIMITS = {
+    "compile_timeout": "compile_s",
+    "run_timeout": "wall_s",
+    "compile_cpu_time": "compile_s",
+    "run_cpu_time": "cpu_s",
+}
+_FIELDS = ("language", "version", "files", "stdin", "args", "run_memory_limit", *_TIME_LIMITS)
 _FILE_FIELDS = ("name", "content", "encoding")
 
 
@@ -128,7 +121,7 @@ def program_of(
         if not isinstance(file, dict) or not isinstance(file.get("content"), str):
             raise BadRequest(f"files[{index}].content is required as a string")
     version = None
-    if language.lower() in {LANGUAGE, *ALIASES}:
+    if language.lower() == LANGUAGE:
         version = (
             default_version if is_any(selector) else newest_matching(versions, selector, default_version)
         )
@@ -187,10 +180,7 @@ def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits)
     most = {
         "compile_memory_limit": float("inf"),
         "run_memory_limit": maximum.memory_bytes,
-        "compile_timeout": maximum.compile_s * MILLISECONDS,
-        "run_timeout": maximum.wall_s * MILLISECONDS,
-        "compile_cpu_time": maximum.compile_s * MILLISECONDS,
-        "run_cpu_time": maximum.cpu_s * MILLISECONDS,
+        **{name: getattr(maximum, ours) * MILLISECONDS for name, ours in _TIME_LIMITS.items()},
     }
     chosen: dict[str, float] = {}
     for name, limit in most.items():
@@ -206,19 +196,12 @@ def limits_of(asked: Mapping[str, Any], default_limits: Limits, maximum: Limits)
                 continue
             raise BadRequest(f"{name} must be non-negative")
         chosen[name] = value
-    seconds = {
-        "wall_s": chosen.get("run_timeout"),
-        "cpu_s": chosen.get("run_cpu_time"),
-        "compile_s": min(
-            (chosen[name] for name in ("compile_timeout", "compile_cpu_time") if name in chosen), default=None
-        ),
-    }
-    changed: dict[str, Any] = {
-        name: value / MILLISECONDS for name, value in seconds.items() if value is not None
-    }
-    changed.setdefault(
-        "wall_s", default_wall_s(changed.get("cpu_s", default_limits.cpu_s), default_limits, maximum)
-    )
+    changed: dict[str, Any] = {}
+    for name, ours in _TIME_LIMITS.items():
+        if name in chosen:
+            changed[ours] = min(chosen[name] / MILLISECONDS, changed.get(ours, float("inf")))
+    cpu_s = changed.get("cpu_s", default_limits.cpu_s)
+    changed.setdefault("wall_s", default_wall_s(cpu_s, default_limits, maximum))
     if "run_memory_limit" in chosen:
         changed["memory_bytes"] = max(MEMORY_MIN, int(chosen["run_memory_limit"]))
     return msgspec.structs.replace(default_limits, **changed)

@@ -68,9 +68,7 @@ class DetachedCalls:
 
     def _take(self, key: Key) -> Deferred[JobResponse] | None:
         calls = self._calls.get(key)
-        if calls is None:
-            return None
-        return self._release(key, calls[0]).running
+        return self._release(key, calls[0]).running if calls else None
 
     def _release(self, key: Key, kept: _Kept) -> _Kept:
         self._calls[key].remove(kept)

@@ -201,6 +201,7 @@ def call_of(
         tuple(file for file in contents.files if file.name.endswith(BINARIES)),
     )
     fetched = {} if tested else _resolve_names(asked.fetch_files)
+    paths = tuple(sorted(set(fetched.values())))
     program = Program(
         tuple(compiled),
         inputs=(Input((), stdin),),
@@ -209,7 +210,7 @@ def call_of(
         options=Options() if tested else Options(assertions=True, expected_class=MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
-        return_files=_request_files(fetched),
+        return_files=ReturnFiles(BYTES_MAX, FETCHED_FILES_MAX, paths) if paths else None,
     )
     if protected:
         program = _protect(program, asked, contents.sources)
@@ -417,7 +418,8 @@ def _output_limit_message(outcome: JobResult, tests: Sequence[UnitTest]) -> str:
 def _compiled(outcome: JobResult) -> CommandResult | None:
     """Return how compiling ended; None if the cluster did not come so far."""
     compilation = outcome.compilation
-    if outcome.verdict is Verdict.TIME_LIMIT and not outcome.unit_tests and _in_compiler(outcome):
+    is_in_compiler = not outcome.runs or outcome.runs[0].detail == "compile"
+    if outcome.verdict is Verdict.TIME_LIMIT and not outcome.unit_tests and is_in_compiler:
         seconds = compilation.seconds if compilation else None
         return CommandResult(status=TIME_LIMIT, execution_time=seconds, stdout="", stderr="")
     if compilation is None:
@@ -428,10 +430,6 @@ def _compiled(outcome: JobResult) -> CommandResult | None:
         code = CRASHED
         text = text or outcome.message
     return CommandResult(execution_time=compilation.seconds, return_code=code, stdout="", stderr=text)
-
-
-def _in_compiler(outcome: JobResult) -> bool:
-    return not outcome.runs or outcome.runs[0].detail == "compile"
 
 
 def _ran(outcome: JobResult) -> CommandResult | None:
@@ -486,9 +484,6 @@ def skipped_classes(response: JobResponse, call: Call) -> list[str]:
     return [test.test_class for test in tests if test.test_class not in counted]
 
 
-# Translates SandboxFusion's `fetch_files` to returned files, and back.
-
-
 def _resolve_names(names: Iterable[str]) -> dict[str, str]:
     """Return the relative path for each name that can be fetched, up to the limit on their number."""
     paths: dict[str, str] = {}
@@ -501,11 +496,6 @@ def _resolve_names(names: Iterable[str]) -> dict[str, str]:
         if is_valid_name(path):
             paths[name] = path
     return paths
-
-
-def _request_files(paths: Mapping[str, str]) -> ReturnFiles | None:
-    """Return what the worker is to collect."""
-    return ReturnFiles(BYTES_MAX, FETCHED_FILES_MAX, tuple(sorted(set(paths.values())))) if paths else None
 
 
 def encode_files(outcome: JobResult, paths: Mapping[str, str]) -> dict[str, str]:
