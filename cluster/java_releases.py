@@ -6,7 +6,7 @@ It reads javac's text, so it also works for cached results and for those of olde
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 
 import attrs
 
@@ -146,15 +146,8 @@ _CLASS_VERSION = re.compile(r"class file has wrong version (\d{2,3})\.0")
 _CLASS_VERSION_OFFSET = 44
 
 
-def find_newer_feature(text: str, jdk: int, own_types: Collection[str] = ()) -> Feature | None:
-    """Return the newest feature that javac's errors show to be missing, if any.
-
-    Args:
-        text: javac's messages.
-        jdk: the feature release of the JDK that compiled.
-        own_types: simple names of the program's own classes, if known. javac prints simple names, so an own
-            `List` without `getFirst` is otherwise taken for the JDK's.
-    """
+def find_newer_feature(text: str, jdk: int) -> Feature | None:
+    """Return the newest feature that javac's errors show to be missing, if any; `jdk` has compiled."""
     found: list[Feature] = []
     files: set[str] = set()
     for error in _read_errors(text):
@@ -162,7 +155,7 @@ def find_newer_feature(text: str, jdk: int, own_types: Collection[str] = ()) -> 
             found.append(Feature(f"This syntax ({level[1]})", int(level[2])))
         # After a syntax error, javac also takes members of a class for top-level ones.
         elif error.file not in files or _OUTSIDE_CLASS not in error.message:
-            found += [feature for feature in _match(error, own_types) if feature.release > jdk]
+            found += [feature for feature in _match(error) if feature.release > jdk]
         files.add(error.file)
     return max(found, key=lambda feature: feature.release, default=None)
 
@@ -177,13 +170,13 @@ def _read_errors(text: str) -> Iterator[_Error]:
             yield _Error(file or "", message, lines[1] if has_code else "")
 
 
-def _match(error: _Error, own_types: Collection[str]) -> Iterator[Feature]:
+def _match(error: _Error) -> Iterator[Feature]:
     for feature, message, code in _SYNTAX:
         if message.search(error.message) and code.search(error.code):
             yield feature
     if method := _MISSING_METHOD.search(error.message):
         name, owner = method.groups()
-        is_own = owner in own_types or error.file.rpartition("/")[2] == f"{owner}.java"
+        is_own = error.file.rpartition("/")[2] == f"{owner}.java"  # javac prints simple names
         if not is_own and (owner, name) in _METHODS:
             yield _METHODS[owner, name]
     elif (missing := _MISSING_CLASS.search(error.message)) and (name := missing[1] or missing[2]) in _CLASSES:

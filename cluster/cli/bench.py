@@ -49,10 +49,6 @@ COMPARISONS = ("workloads", *OTHER_NAMES, "java", "jdks", "jars", "assist", "cal
 SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam")
 
 
-def _log(text: str) -> None:
-    click.echo(text, err=True)
-
-
 @click.command()
 @click.option(
     "--part",
@@ -211,7 +207,7 @@ def bench(
     results = {}
     for part in filter(chosen.__contains__, table):
         measure, format_report = table[part]
-        results[part] = measure(base_port, _log)
+        results[part] = measure(base_port, partial(click.echo, err=True))
         page = format_report(results[part])
         if output and part != "survival":  # its lines are no Markdown
             output.mkdir(parents=True, exist_ok=True)

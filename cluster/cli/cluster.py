@@ -30,7 +30,7 @@ def down(directory: Path) -> None:
         if advice := advise_of_parent(directory):
             click.echo(f"note: {advice}", err=True)
         return
-    running = [process.id for process in cluster.processes() if process.pid]
+    running = list(cluster.pids())
     if running:
         click.echo(f"stopping {nodes_of(cluster, running)}")
     killed = cluster.down()
@@ -86,5 +86,4 @@ def start(directory: Path, nodes: tuple[int, ...]) -> None:
 
 
 def nodes_of(cluster: LocalCluster, nodes: tuple[int, ...] | list[int]) -> str:
-    """Return the names of these nodes."""
     return ", ".join(map(cluster.layout.name, nodes))

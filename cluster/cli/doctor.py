@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -18,7 +17,7 @@ from cluster.errors import EnvironmentFault
 from cluster.java.host.library_advice import JUNIT_URL, build_junit_command
 from cluster.java.host.packages import build_install_script, wrap_as_root
 from cluster.local.cluster import Layout, LocalCluster
-from cluster.local.diagnosis import Finding, Status, diagnose
+from cluster.local.diagnosis import Status, diagnose
 from cluster.local.jdks import add_found_jdks
 
 
@@ -53,7 +52,9 @@ def doctor(
         junit = f"To add JUnit, name this jar in java.libraries.junit5:\n  {JUNIT_URL}"
     for finding in findings:
         click.echo(f"{finding.status.value:8} {finding.subject:10} {finding.text}")
-    script = _build_repair_script(findings)
+    packages = [package for finding in findings for package in finding.packages]
+    scripts = [build_install_script(packages) if packages else "", *(each.script for each in findings)]
+    script = " && ".join(filter(None, scripts))
     checks = [{"subject": each.subject, "status": each.status.value, "text": each.text} for each in findings]
     print_json({"checks": checks, "install": wrap_as_root(script) if script else None})
     if script:
@@ -75,10 +76,3 @@ def _plan_nodes(cluster: LocalCluster, base_port: int | None, http_port: int | N
     return [
         resolve_paths(config_of(layout.document(node)), cluster.node_directory(node)) for node in layout.ids()
     ]
-
-
-def _build_repair_script(findings: Sequence[Finding]) -> str:
-    packages = [package for finding in findings for package in finding.packages]
-    scripts = [build_install_script(packages)] if packages else []
-    scripts += [finding.script for finding in findings]
-    return " && ".join(filter(None, scripts))

@@ -96,10 +96,7 @@ def _find_local(directory: Path, target: str) -> tuple[str, int]:
     """Return the URL and the id of a local node. It is asked directly, so no gateway has to run."""
     cluster = local_cluster(directory)
     node = resolve_node(target, lambda: client.look(cluster.gateway_url).leader)
-    pids = {process.id: process.pid for process in cluster.processes()}
-    if node not in pids:
-        raise ConfigError(f"there is no node {node}: the nodes are {', '.join(map(str, pids))}")
-    if not pids[node]:
+    if not cluster.find_process(node).pid:
         raise Unavailable(f"node {node} is down: {_START_IT} (`javacluster start {node}`)")
     return cluster.http_url(node), node
 

@@ -11,8 +11,6 @@ from collections.abc import Callable, Iterable, Iterator
 from threading import Thread
 from typing import TypeVar
 
-import msgspec
-
 from cluster.cli.systems import system
 
 T = TypeVar("T")
@@ -32,17 +30,17 @@ def interruptible(items: Iterable[T]) -> Iterator[T]:
     if system() != "win32":
         yield from items
         return
-    arrived: queue.Queue[T | _Ended] = queue.Queue(_PREFETCH)
+    arrived: queue.Queue[T | Exception] = queue.Queue(_PREFETCH)
     Thread(target=_produce, args=(items, arrived), daemon=True).start()
     while True:
         try:
             item = arrived.get(timeout=POLL_S)
         except queue.Empty:
             continue
-        if isinstance(item, _Ended):
-            if item.error is not None:
-                raise item.error
+        if isinstance(item, StopIteration):
             return
+        if isinstance(item, Exception):
+            raise item
         yield item
 
 
@@ -51,16 +49,11 @@ def awaited(call: Callable[[], T]) -> T:
     return next(interruptible(call() for _once in range(1)))
 
 
-class _Ended(msgspec.Struct, frozen=True):
-    """The end of the items, and the error that ended them, if any."""
-
-    error: Exception | None = None
-
-
-def _produce(items: Iterable[T], arrived: queue.Queue[T | _Ended]) -> None:
+def _produce(items: Iterable[T], arrived: queue.Queue[T | Exception]) -> None:
+    """Queue the items, and then the error that ended them, or else StopIteration."""
     try:
         for item in items:
             arrived.put(item)
-        arrived.put(_Ended())
+        arrived.put(StopIteration())
     except Exception as error:
-        arrived.put(_Ended(error))
+        arrived.put(error)

@@ -84,7 +84,7 @@ def _plan_remote(wanted: str, gateway: str, send: _Send) -> dict[int, _Search]:
 def _plan_local(wanted: str, directory: Path, authority: Path | None) -> dict[int, _Search]:
     """Return a search for each gateway of the local cluster; one that is down has its files read."""
     cluster = local_cluster(directory)
-    running = {process.id for process in cluster.processes() if process.pid}
+    running = cluster.pids()
     send = _create_sender(authority, directory, None)
     return {
         each: partial(_fetch, send, cluster.http_url(each), wanted, each)

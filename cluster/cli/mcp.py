@@ -75,11 +75,9 @@ class _Gateway:
         self._token = token
 
     async def run(self, request: RunRequest, _context: Any) -> ProgramResult:
-        """Run a request to `/v1/run`."""
         return await self._call("POST", "/v1/run", ProgramResult, encode_request(request))
 
     async def runtimes(self) -> Runtimes:
-        """Return what programs may use."""
         return await self._call("GET", "/v1/runtimes", Runtimes)
 
     async def _call(self, method: str, path: str, kind: type[T], body: bytes = b"") -> T:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import os
 from collections.abc import Callable, Sequence
-from functools import partial, reduce
+from functools import reduce
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -43,19 +43,15 @@ def combine(*options: Callable[[Command], Command]) -> Callable[[Command], Comma
 def _resolve_directory(ctx: click.Context, _option: click.Parameter, directory: Path) -> Path:
     if ctx.get_parameter_source("directory") is ParameterSource.DEFAULT:
         directory = choose_directory(ctx)
-    ctx.meta[_ADVICE] = partial(_advise, directory, _has_option(ctx, "--gateway"))
+    advice = "`javacluster up` makes one, --directory names another place"
+    if _has_option(ctx, "--gateway"):
+        advice += f", and --gateway or ${GATEWAY_VARIABLE} a cluster on another host"
+    ctx.meta[_ADVICE] = lambda: advise_of_parent(directory) or advice
     return directory
 
 
 def _has_option(ctx: click.Context, flag: str) -> bool:
     return any(flag in each.opts for each in ctx.command.params)
-
-
-def _advise(directory: Path, takes_gateway: bool) -> str:
-    remote = f", and --gateway or ${GATEWAY_VARIABLE} a cluster on another host" if takes_gateway else ""
-    return (
-        advise_of_parent(directory) or f"`javacluster up` makes one, --directory names another place{remote}"
-    )
 
 
 def advise_without_cluster(ctx: click.Context) -> str:

@@ -119,7 +119,7 @@ class ProgramForms:
 
     Attributes:
         files: those that are named, or are in named folders.
-        sources: the sources among them.
+        sources: the sources among them, and `texts` the text of each.
         project: the project that they are part of.
     """
 
@@ -167,17 +167,12 @@ class ProgramForms:
                 f"{own[0]}: a jar could manipulate protected tests: if you trust it, add it with --jar"
             )
         self.sources = sources_of(self.files, given)
-        self._texts = read_sources(self.sources, piped)
-        if len(self.sources) == 1 and not any(self._texts.values()):
+        self._by_name = read_sources(self.sources, piped)
+        if len(self.sources) == 1 and not any(self._by_name.values()):
             raise JobError(f"{self.sources[0]}: the file is empty: save your program in the editor first")
-        self._by_file = dict(zip(self.sources, self._texts.values(), strict=True))
-        self._named = {file: text for file, text in self._by_file.items() if file in given}
+        self.texts = dict(zip(self.sources, self._by_name.values(), strict=True))
+        self._named = {file: text for file, text in self.texts.items() if file in given}
         announcer.skip([*jars, *select_named(self.files, given)])
-
-    @property
-    def texts(self) -> Mapping[Path, str]:
-        """The text of each of the `sources`."""
-        return self._by_file
 
     def list_files(self, form: Form | None = None) -> list[Path]:
         """Return all local files of a form, by default of the complete one."""
@@ -230,11 +225,11 @@ class ProgramForms:
 
         Without them, the tests of a broken `Stack` would pass with `java.util.Stack`.
         """
-        added = len(form.texts) > len(self._texts)
+        added = len(form.texts) > len(self._by_name)
         tests = {path for module in self.project.modules for path in module.tests} if self.project else set()
         return added and all(
             read_declarations(text).imports_junit or (self.project and self.project.path_of(file) in tests)
-            for file, text in self._by_file.items()
+            for file, text in self.texts.items()
         )
 
     def _build_complete(self, project: Project | None) -> Form:
@@ -242,7 +237,7 @@ class ProgramForms:
         # With protected tests, the project is somebody else's, and must not choose the class path.
         trusted = None if self._tests else project
         roots = list_source_roots(trusted, self.sources) if trusted else []
-        found = find_sources(self._by_file if roots else self._named, self._by_file, roots)
+        found = find_sources(self.texts if roots else self._named, self.texts, roots)
         if trusted:
             found |= self._read_providers(trusted, found, roots)
         needed = {file: text for file, text in found.items() if os.path.realpath(file) not in self._tests}
@@ -274,9 +269,7 @@ class ProgramForms:
         by_name = hash_jars(class_path, local)
         taken = [*texts, *data, *uploads, *resources.list_names()]
         others = {*self.files, *resources.origins} - {*self.sources, *jars}
-        found_data = self._find_data(
-            self._by_file | needed, paths, Selection(taken, others, _FOUND_RESOURCES)
-        )
+        found_data = self._find_data(self.texts | needed, paths, Selection(taken, others, _FOUND_RESOURCES))
         if any(path.startswith(_FOUND_RESOURCES) for path in found_data.files):
             resources = replace(resources, folders=(*resources.folders, _FOUND_RESOURCES))
         if resources.folders:  # first, as the resources of a build precede its dependencies
@@ -284,9 +277,9 @@ class ProgramForms:
             by_name = {_RESOURCES_JAR: resources_jar, **by_name}
         program = self._create_program(texts, found_data.files | data, uploads)
         program = replace(program, jars=by_name or UNSET)
-        named = self._named or (self._by_file if needed else {})
-        start = choose_start(named, needed, self._by_file)
-        origins = Origins(list(needed), class_path, resources.origins, self._by_file | needed)
+        named = self._named or (self.texts if needed else {})
+        start = choose_start(named, needed, self.texts)
+        origins = Origins(list(needed), class_path, resources.origins, self.texts | needed)
         added = {
             name: content for name, content in (found_data.files | data).items() if name not in named_data
         }
@@ -310,7 +303,7 @@ class ProgramForms:
         self, project: Project, found: Mapping[Path, str], roots: Sequence[Path]
     ) -> dict[Path, str]:
         """Return the providers of the project's services that the program lacks, and what they use."""
-        present = {**self._by_file, **found}
+        present = {**self.texts, **found}
         paths = set(map(os.path.abspath, present))
         providers = {
             file: read_source(file)
@@ -340,9 +333,8 @@ class ProgramForms:
     ) -> tuple[Form, ProgramResult] | None:
         """Leave out the project's additions, then all additions; return None if that does not help."""
         builders: list[Callable[[], Form]] = [partial(self._build_complete, None)] if self.project else []
-        if not (
-            self._jars or self._coordinates or self._tests
-        ):  # protected tests might get a class of the JDK
+        # Without jars, protected tests might get a class of the JDK.
+        if not (self._jars or self._coordinates or self._tests):
             builders.append(self._build_plain)
         tried = [failed] if failed else []
         for build in builders:
@@ -362,16 +354,16 @@ class ProgramForms:
     def _build_plain(self) -> Form:
         """Return the form with only the named files and their data, and an empty class path."""
         data = read_data(self.files, self.sources)
-        selection = Selection([*self._texts, *data], {*self.files} - {*self.sources})
-        found = self._find_data(self._by_file, self._find_path_texts(self._texts, has_jars=False), selection)
-        program = self._create_program(self._texts, found.files | data, {})
-        start = choose_start(self._named, {}, self._by_file)
-        return Form(self._texts, program, start, found=found, added=found.files)
+        selection = Selection([*self._by_name, *data], {*self.files} - {*self.sources})
+        found = self._find_data(self.texts, self._find_path_texts(self._by_name, has_jars=False), selection)
+        program = self._create_program(self._by_name, found.files | data, {})
+        start = choose_start(self._named, {}, self.texts)
+        return Form(self._by_name, program, start, found=found, added=found.files)
 
     def _add_sources(self, needed: Mapping[Path, str]) -> dict[str, str]:
         if not needed:
-            return self._texts
-        by_file = dict(self._by_file)
+            return self._by_name
+        by_file = dict(self.texts)
         if len(by_file) == 1:  # a single file may have any name
             file, text = by_file.popitem()
             by_file[file.with_name(f"{read_declarations(text).public or file.stem}{SOURCE_ENDING}")] = text

@@ -59,7 +59,6 @@ def resolve_libraries(project: Project, sources: Iterable[Path]) -> list[Path]:
 
 
 def select_modules(project: Project, sources: Iterable[Path]) -> list[Module]:
-    """Return the modules that have these sources."""
     by_path = {path: module for module in project.modules for path in (*module.sources, *module.tests)}
     found = (by_path.get(project.path_of(file) or "") for file in sources)
     return list({module.folder: module for module in found if module}.values())

@@ -270,7 +270,8 @@ def run(
     if tracing and test_paths:
         raise click.UsageError("a trace would reveal protected tests: name the tests without --protected")
     if dry_run:
-        print_dry_run([*forms.list_files(), *tests.files, *_list_input_file(stdin)])
+        input_file = Path(str(getattr(stdin, "name", "")))
+        print_dry_run([*forms.list_files(), *tests.files, *filter(os.path.isfile, [input_file])])
         return
     Announcer().announce({*tests.files} - {*select_named(tests.files, test_paths)})
     program_input = bytearray(_read_stdin(stdin))
@@ -342,8 +343,7 @@ def _explain(
     command_line = click.get_current_context().meta["arguments"]
     single = forms.sources if len(form.texts) == 1 and not is_protected else []
     _show(result, single)
-    compiler_text = result.compilation.text if result.compilation else ""
-    fallback = unread_build_hint(forms.files, given, compiler_text)
+    fallback = unread_build_hint(forms.files, given, result.compilation.text if result.compilation else "")
     print_hints(result, partial(_restore_file_name, sources=single), fallback)
     missing = explain_missing_data(
         result, form, forms, command_line, program_input, is_protected=is_protected
@@ -355,11 +355,6 @@ def _explain(
         click.echo(hint, err=True)
     if note := describe_passed(result) or describe_skipped(result, forms.texts):
         click.echo(note, err=True)
-
-
-def _list_input_file(stdin: Any) -> list[Path]:
-    name = str(getattr(stdin, "name", ""))
-    return [Path(name)] if os.path.isfile(name) else []
 
 
 def _check_files_exist(files: tuple[Path, ...]) -> None:
@@ -442,7 +437,7 @@ class Terminal:
 
     def write(self, event: OutputEvent) -> None:
         """Print the next bytes of a stream, unless an earlier attempt has printed them."""
-        data = _event_bytes(event)
+        data = base64.b64decode(event.base64) if event.base64 else (event.text or "").encode()
         replayed = self._replayed.get(event.stream)
         if replayed is None:
             self._print(event.stream, data)
@@ -473,12 +468,6 @@ class Terminal:
         stream.flush()
         stream.buffer.write(data)
         stream.buffer.flush()
-
-
-def _event_bytes(event: OutputEvent) -> bytes:
-    if isinstance(event.base64, str):
-        return base64.b64decode(event.base64)
-    return event.text.encode() if isinstance(event.text, str) else b""
 
 
 def _read_stdin(stdin: Any) -> bytes:
@@ -560,7 +549,6 @@ def _restore_file_name(text: str, sources: list[Path]) -> str:
 
 
 def _deciding_run(result: ProgramResult) -> RunResult | None:
-    """Find the run that decided the verdict."""
     return next((run for run in result.runs if run.verdict is result.verdict), None)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import time
+from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
@@ -12,7 +13,7 @@ from typing import TYPE_CHECKING
 
 import click
 import msgspec
-from click.shell_completion import get_completion_class
+from click.shell_completion import BashComplete, FishComplete, ZshComplete
 
 from cluster import client
 from cluster.cli.authority import authority_option
@@ -32,7 +33,6 @@ from cluster.cli.status_report import (
     fetch_local,
     fetch_remote,
     list_remarks,
-    read_last_error,
 )
 from cluster.cli.status_table import build_table, echo_aligned, show_report
 from cluster.client.owner import find_owner_token
@@ -91,11 +91,10 @@ def status(
     fetch = partial(fetch_remote, gateway) if gateway else partial(fetch_local, local_cluster(directory))
 
     def show(report: Report) -> None:
-        if not as_json:
+        if as_json:
+            click.echo(msgspec.json.format(msgspec.json.encode(report), indent=-1 if watch else 2))
+        else:
             show_report(report, wide=wide)
-            return
-        encoded = msgspec.json.encode(report)
-        click.echo(encoded if watch else msgspec.json.format(encoded))
 
     if not watch:
         report = awaited(fetch)
@@ -221,10 +220,8 @@ def _remote_log(
 
 def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, follow: bool) -> Iterator[str]:
     """Return the log of a node on this machine: from the node itself, or else from its file."""
-    if node not in cluster.layout.ids():
-        raise ConfigError(f"there is no node {node}: the nodes are {cluster.layout.describe_ids()}")
     is_gateway = node in cluster.layout.gateway_ids()
-    if any(process.pid for process in cluster.processes() if process.id == node):
+    if cluster.find_process(node).pid:
         if not (is_gateway or follow) and find_owner_token(cluster.gateway_url):
             with suppress(ClusterError):  # a peer's own port masks the ids of jobs, and needs no gateway
                 yield from client.log_lines(cluster.gateway_url, level, lines, follow=False, of=node)
@@ -237,7 +234,7 @@ def _local_log(cluster: LocalCluster, node: int, level: str, lines: int, *, foll
             if follow:
                 raise
             click.echo(f"warning: node {node} runs, but does not respond. This is its log file:", err=True)
-    elif error := read_last_error(cluster, node):
+    elif error := cluster.read_last_error(node):
         click.echo(f"warning: node {node} stopped: {error}", err=True)
     yield from _log_file(cluster, node, level, lines)
 
@@ -254,8 +251,7 @@ def _log_file(cluster: LocalCluster, node: int, level: str, lines: int) -> Itera
     )
     if not files:
         raise EnvironmentFault(f"node {node} is down and has no log: `javacluster start {node}` starts it")
-    text = files[-1].read_text(encoding="utf-8", errors="replace").splitlines()
-    yield from text[len(text) - min(lines, len(text)) :]
+    yield from deque(files[-1].read_text(encoding="utf-8", errors="replace").splitlines(), lines)
 
 
 @click.command()
@@ -266,11 +262,8 @@ def completion(ctx: click.Context, shell: str) -> None:
 
     To use it: eval "$(javacluster completion bash)".
     """
-    kind = get_completion_class(shell)
-    if kind is None:
-        raise ConfigError(f"{shell} is not supported: use bash, zsh or fish")
-    root = ctx.find_root().command
-    click.echo(kind(root, {}, "javacluster", "_JAVACLUSTER_COMPLETE").source())
+    kind = {"bash": BashComplete, "zsh": ZshComplete, "fish": FishComplete}[shell]
+    click.echo(kind(ctx.find_root().command, {}, "javacluster", "_JAVACLUSTER_COMPLETE").source())
 
 
 @click.command()
@@ -300,20 +293,10 @@ def runtimes(directory: Path, gateway: str | None, *, as_json: bool) -> None:
         echo_aligned([("LIBRARY", "VERSION", "PACKAGES"), *libraries])
 
 
-# Follows the log of a node that only a gateway can reach.
-#
-# A gateway streams its own log alone. Of another node's log the end is fetched each second.
-
-
 def followed(tail: Callable[[int], Sequence[str]], lines: int) -> Iterator[str]:
-    """Yield the last lines of a log, and every new line, without end.
-
-    Args:
-        tail: returns that many of the log's last lines.
-        lines: how many to begin with.
-    """
+    """Yield a log's last `lines` and each new one by polling `tail`: a gateway streams only its own log."""
     known = tail(max(lines, OVERLAP))
-    yield from known[len(known) - min(lines, len(known)) :]
+    yield from deque(known, lines)
     while True:
         time.sleep(INTERVAL_S)
         newest = tail(OVERLAP)

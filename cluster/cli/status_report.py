@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
@@ -73,21 +73,10 @@ class Report(msgspec.Struct, frozen=True):
 
 
 def build_report(view: client.ClusterView, remarks: Sequence[str], rows: Sequence[Row]) -> Report:
-    """Return the report of a view."""
+    """Return a report whose other fields are the view's."""
+    own: dict[str, Any] = {"remark": "; ".join(remarks), "nodes": tuple(rows), "remarks": tuple(remarks)}
     return Report(
-        leader=view.leader,
-        epoch=view.epoch,
-        remark="; ".join(remarks),
-        nodes=tuple(rows),
-        job_store=view.job_store,
-        health=view.health,
-        outage=view.outage,
-        usable_slots=view.usable_slots,
-        tolerated_failures=view.tolerated_failures,
-        remarks=tuple(remarks),
-        database=view.database,
-        tolerances=view.tolerances,
-        load=view.load,
+        **own, **{name: getattr(view, name) for name in Report.__struct_fields__ if name not in own}
     )
 
 
@@ -127,7 +116,7 @@ def fetch_local(cluster: LocalCluster) -> Report:
             ended = FaultView(Cause.FAILED, "its process has ended")
             seen = msgspec.structs.replace(seen, status="FAILED", usable_slots=0, faults=(ended,))
         rows.append(_build_row(seen, role, state, process.pid or NO_PROCESS))
-        if not process.pid and (error := read_last_error(cluster, process.id)):
+        if not process.pid and (error := cluster.read_last_error(process.id)):
             remarks.append(f"{role} {process.id} stopped: {error}")
         if process.pid and seen.status == "FAILED":
             remarks.append(
@@ -164,16 +153,6 @@ def _subtract_node(view: client.ClusterView, node: client.NodeView) -> client.Cl
     )
 
 
-def read_last_error(cluster: LocalCluster, node: int) -> str:
-    """Return the error with which a node's process ended; empty if it was stopped, or never started."""
-    try:
-        output = cluster.output_file(node).read_text(encoding="utf-8", errors="replace").rstrip()
-    except OSError:
-        return ""
-    last = output.rpartition("\n")[2]
-    return last.removeprefix("Error: ") if last.startswith("Error: ") else ""
-
-
 def list_remarks(view: client.ClusterView) -> Iterator[str]:
     """Yield why the gateway is not ready, and the faults of the database and of the nodes that run."""
     if not view.ready:
@@ -188,8 +167,11 @@ def list_remarks(view: client.ClusterView) -> Iterator[str]:
         yield f"warning: {view.load.warning}"
     if view.voters is not None and (change := describe_voter_change(view.voters)):
         yield change
-    if view.database is not None:
-        yield from _list_database_remarks(view.database)
+    if database := view.database:
+        yield from (f"database: {text}" for text in database.faults)
+        for host in database.hosts:
+            yield from (f"database host {host.name}: {each.cause}: {each.detail}" for each in host.faults)
+        yield from (f"warning: {warning}" for warning in database.warnings)
     for node in view.nodes:
         for fault in node.faults:
             is_own_store = fault.cause == Cause.STORE and node.id == view.told_by
@@ -214,22 +196,11 @@ def describe_voter_change(voters: VotersInfo) -> str:
     """Return how the voters differ from the peers in `members`; empty if they do not."""
     if voters.ids == voters.peers:
         return ""
-    ids = ", ".join(map(str, voters.ids))
-    peers = ", ".join(map(str, voters.peers))
+    ids, peers = (", ".join(map(str, each)) for each in (voters.ids, voters.peers))
     return (
         f"a change of peers is in progress: the voters are {ids}, and `members` has the peers {peers}. "
         "If it was interrupted, repeat `site.yml` or `javacluster voters set`"
     )
-
-
-def _list_database_remarks(database: DatabaseHealth) -> Iterator[str]:
-    for text in database.faults:
-        yield f"database: {text}"
-    for host in database.hosts:
-        for fault in host.faults:
-            yield f"database host {host.name}: {fault.cause}: {fault.detail}"
-    for warning in database.warnings:
-        yield f"warning: {warning}"
 
 
 def _build_row(

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 import click
 import msgspec
 
-from cluster.api.load import LoadInfo
 from cluster.cli.status_report import Report, Row
+from cluster.formatting import pluralize
 from cluster.limits import MIB
 from cluster.wire.layout_health import DatabaseHostHealth
 
@@ -57,7 +57,6 @@ def echo_aligned(lines: Sequence[Sequence[str]]) -> None:
 
 
 def build_table(report: Report) -> Group:
-    """Return the report for a terminal."""
     from rich import box
     from rich.console import Group
     from rich.table import Column, Table
@@ -121,15 +120,9 @@ def _list_summaries(report: Report) -> Iterator[str]:
     yield _summarize_store(report)
     for host in report.database.hosts if report.database else ():
         yield _summarize_database_host(host)
-    if report.load is not None:
-        yield from _summarize_load(report.load)
-
-
-def _summarize_load(load: LoadInfo) -> Iterator[str]:
-    if not (load.long_running or load.long_waiting or load.short_waiting):
-        return
-    yield f"long jobs: {load.long_running} running, {_describe_wait(load.long_waiting, load.long_wait_s)}"
-    yield f"short jobs: {_describe_wait(load.short_waiting, load.short_wait_s)}"
+    if (load := report.load) and (load.long_running or load.long_waiting or load.short_waiting):
+        yield f"long jobs: {load.long_running} running, {_describe_wait(load.long_waiting, load.long_wait_s)}"
+        yield f"short jobs: {_describe_wait(load.short_waiting, load.short_wait_s)}"
 
 
 def _describe_wait(count: int, oldest_s: int) -> str:
@@ -143,16 +136,11 @@ def _summarize_health(report: Report) -> str:
         return ""
     if report.outage:
         return f"{report.health}: no job can run"
-    return (
-        f"{report.health}: {slots} usable slot{'' if slots == 1 else 's'}; "
-        f"tolerates {failures} more failure{'' if failures == 1 else 's'} of {_name_counted_parts(report)}"
-    )
-
-
-def _name_counted_parts(report: Report) -> str:
-    if report.tolerances is None:
-        return "a peer or worker"
-    return "a node" if report.tolerances.database is None else "a node or database host"
+    part = "a peer or worker"
+    if report.tolerances is not None:
+        part = "a node" if report.tolerances.database is None else "a node or database host"
+    usable = pluralize(slots, "usable slot")
+    return f"{report.health}: {usable}; tolerates {pluralize(failures, 'more failure')} of {part}"
 
 
 def _summarize_tolerances(report: Report) -> str:

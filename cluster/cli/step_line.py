@@ -25,18 +25,20 @@ class StepLine:
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         """Nothing is shown before the first step."""
         self._clock = clock
-        self._status = _status_line() if sys.stdout.isatty() else None
-        self._shown = False
+        self._status: Status | None = None
+        if sys.stdout.isatty():
+            import rich.console
+            import rich.status  # takes a quarter of a command's start; only terminals need it
+
+            self._status = rich.status.Status("", console=rich.console.Console(), refresh_per_second=4)
         self._announced = False
         self._began_at = self._printed_at = clock()
 
     def __enter__(self) -> StepLine:
-        """Return the line."""
         return self
 
     def __exit__(self, *_error: object) -> None:
-        """Remove the status line."""
-        if self._status is not None and self._shown:
+        if self._status is not None:
             self._status.stop()
 
     def show(self, watch: StartWatch) -> None:
@@ -51,9 +53,7 @@ class StepLine:
             from rich.text import Text
 
             self._status.update(Text(text, no_wrap=True, overflow="ellipsis"))
-            if not self._shown:
-                self._status.start()
-                self._shown = True
+            self._status.start()
         elif watch.summary() and now - self._printed_at >= REPRINT_S:
             self._printed_at = now
             self._print(text)
@@ -63,10 +63,3 @@ class StepLine:
             self._status.console.print(text, highlight=False)  # above the status line
         else:
             click.echo(text)
-
-
-def _status_line() -> Status:
-    from rich.console import Console  # takes a quarter of a command's start; only terminals need it
-    from rich.status import Status
-
-    return Status("", console=Console(), refresh_per_second=4)

@@ -61,13 +61,11 @@ class Group(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """Select the command that the first argument names."""
         if not ctx.resilient_parsing and not args[0].startswith("-"):
             require_command(self, ctx, args[0])
         return super().resolve_command(ctx, args)
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Read the group's own options."""
         try:
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
@@ -77,7 +75,6 @@ class Group(click.Group):
             raise _refuse_option(error, advice) from None
 
     def invoke(self, ctx: click.Context) -> Any:
-        """Read the command's options, and run it."""
         try:
             return super().invoke(ctx)
         except click.NoSuchOption as error:

@@ -25,7 +25,9 @@ from cluster.teaching.exercise_server.store.transfer import Transfer
 
 def run_transfer(settings: NodeConfig, source: str, target: str | None, suffix: str, *, yes: bool) -> None:
     """Give the data of `source` to `target`; without a target, list the data that no token reaches."""
-    reachable = _read_tenants(settings.gateway)
+    tokens_file = settings.gateway.tokens_file
+    # As in `Tokens.has_tenant`.
+    reachable = {each.name for each in tokens.load(Path(tokens_file))} if tokens_file else {""}
     if target is not None:
         _check_tenants(settings.gateway, reachable, source, target)
     store = open_store(settings, monotonic_seconds, lambda text: click.echo(text, err=True), read_secret)
@@ -36,11 +38,6 @@ def run_transfer(settings: NodeConfig, source: str, target: str | None, suffix: 
         if not yes:
             _ask(engine, source, target, suffix)
         _give(engine, source, target, suffix)
-
-
-def _read_tenants(settings: GatewaySettings) -> set[str]:
-    """Return the tenants whose exercises clients can reach; see `Tokens.has_tenant`."""
-    return {each.name for each in tokens.load(Path(settings.tokens_file))} if settings.tokens_file else {""}
 
 
 def _check_tenants(settings: GatewaySettings, reachable: Collection[str], source: str, target: str) -> None:

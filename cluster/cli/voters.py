@@ -31,8 +31,7 @@ _change_options = combine(
 
 
 def _parse_ids(_ctx: click.Context, _argument: click.Parameter, text: str) -> frozenset[int]:
-    ids = parse_ids(text)
-    if ids is None:
+    if (ids := parse_ids(text)) is None:
         raise click.BadParameter(f"`{text}` is no list of different ids, such as 1,2,4")
     return ids
 

@@ -36,7 +36,6 @@ def normalize_url(text: str) -> str:
         parts.path.encode()
     except ValueError:  # an invalid port or host name, or a lone surrogate
         host = ""
-        port = None
     if not host or not host.isprintable() or " " in host or parts.scheme not in {"http", "https"}:
         raise RemoteProtocolError("not an address", f"write http://HOST:PORT, not `{text}`")
     if parts.username is not None:

@@ -6,6 +6,7 @@ import hashlib
 import os
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
+from itertools import chain, count
 from pathlib import Path
 from typing import Any
 
@@ -65,12 +66,8 @@ def _name_paths(paths: Iterable[JarPath]) -> dict[str, Path]:
     """Name each jar after its file; a number tells equal names from different folders apart."""
     named: dict[str, Path] = {}
     for path in dict.fromkeys(map(Path, paths)):
-        name = path.name
-        number = 1
-        while name in named:
-            number += 1
-            name = f"{number}-{path.name}"
-        named[name] = path
+        names = chain([path.name], (f"{number}-{path.name}" for number in count(2)))
+        named[next(name for name in names if name not in named)] = path
     return named
 
 

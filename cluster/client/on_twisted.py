@@ -281,11 +281,7 @@ def _start_cancellable(work: Callable[[IsCancelled], Coroutine[Deferred[Any], An
         cancelled = True
         running.cancel()
 
-    def forward(result: Any) -> None:
-        if not outer.called:
-            outer.callback(result)
-
     outer: Deferred[T] = Deferred(cancel)
     running = Deferred.fromCoroutine(work(lambda: cancelled))
-    running.addBoth(forward)
+    running.addBoth(lambda result: None if outer.called else outer.callback(result))
     return outer

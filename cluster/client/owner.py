@@ -55,7 +55,8 @@ _known: dict[tuple[ipaddress.IPv4Address, int], _Listener] = {}
 
 def authorize(url: str, call: Call[T]) -> tuple[str, Call[T]]:
     """Return the URL and the request to send: with the owner's token, if it has no credential of its own."""
-    direct = _replace_localhost(url)
+    # The name also leads to `::1`, where another user may listen on the same port.
+    direct = url.replace("http://localhost:", f"http://{LOCAL}:", 1)
     if "Authorization" in call.headers or not (token := find_owner_token(direct)):
         return url, call
     return direct, msgspec.structs.replace(call, headers={**call.headers, **build_authorization(token)})
@@ -79,11 +80,6 @@ def find_owner_token(url: str) -> str:
         return ""
 
 
-def _replace_localhost(url: str) -> str:
-    """The name also leads to `::1`, where another user may listen on the same port."""
-    return url.replace("http://localhost:", f"http://{LOCAL}:", 1)
-
-
 def _find_own_listener(address: ipaddress.IPv4Address, port: int) -> str:
     """Return the inode of this user's socket that accepts connections there; see proc_net_tcp(5)."""
     hosts = (f"{int.from_bytes(address.packed, sys.byteorder):08X}", _ANY_ADDRESS)
@@ -102,16 +98,11 @@ def _find_node(inode: str) -> _Listener | None:
     """Return a node's socket with its token. The node opens that file before it listens."""
     name = f"socket:[{inode}]"
     for process in filter(str.isdigit, os.listdir(_PROC)):
-        with (
-            contextlib.suppress(OSError),
-            open(f"{_PROC}/{process}/cmdline", "rb", 0) as command,
-        ):  # it may end
-            if (
-                not _NODE_COMMAND.search(command.read())
-                or os.stat(f"{_PROC}/{process}").st_uid != os.geteuid()
-            ):
+        folder = f"{_PROC}/{process}"
+        with contextlib.suppress(OSError), open(f"{folder}/cmdline", "rb", 0) as command:  # it may end
+            if not _NODE_COMMAND.search(command.read()) or os.stat(folder).st_uid != os.geteuid():
                 continue
-            opened = _list_open_files(f"{_PROC}/{process}/fd")
+            opened = _list_open_files(f"{folder}/fd")
             if name in opened and _OWNER_FILE in opened:
                 token = Path(opened[_OWNER_FILE]).read_text(encoding="ascii").strip()
                 return _Listener(Path(opened[name]), name, token)

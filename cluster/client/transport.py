@@ -165,7 +165,6 @@ def _translate_error(error: Exception, url: str, proxy: Proxy | None) -> Refused
 
 
 def read_response(stream: HTTPResponse) -> Response:
-    """Read a whole response."""
     body = bytearray()
     while _read_more(stream, body):
         pass

@@ -40,7 +40,6 @@ class EnvironmentAgent:
     def request(
         self, method: bytes, uri: bytes, headers: Headers | None = None, bodyProducer: Any = None
     ) -> Deferred[IResponse]:
-        """Send a request."""
         proxy = find_proxy(uri.decode())
         agent = self._direct if proxy is None else self._tunneled
         if proxy is not None and uri.startswith(b"http:"):

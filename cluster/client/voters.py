@@ -10,10 +10,10 @@ from cryptography.hazmat.primitives.asymmetric.ec import EllipticCurvePrivateKey
 
 from cluster.api.voters import VoterProgress, VotersInfo, build_voters_target
 from cluster.client.cli_requests import look
-from cluster.client.encoding import ClusterView, decode_json
+from cluster.client.encoding import decode_json
 from cluster.client.errors import error_detail, raise_for_status
 from cluster.client.operators import TIMEOUT_S, send_signed
-from cluster.errors import OLD_GATEWAY, ConfigError, Unavailable
+from cluster.errors import ConfigError, RemoteProtocolError, Unavailable
 
 WAIT_S = 120
 POLL_S = 0.25
@@ -26,16 +26,11 @@ def fetch_voters(url: str) -> VotersInfo:
     """Return the voters as the node at `url` knows them.
 
     Raises:
-        ConfigError: it reports no voters.
         Unavailable: no node responds.
     """
-    return _get_voters(url, look(url, TIMEOUT_S))
-
-
-def _get_voters(url: str, view: ClusterView) -> VotersInfo:
-    if view.voters is None:
-        raise ConfigError(f"{url} reports no voters; {OLD_GATEWAY}")
-    return view.voters
+    if (voters := look(url, TIMEOUT_S).voters) is None:
+        raise RemoteProtocolError("not a node", f"{url} reports no voters")
+    return voters
 
 
 def change_voters(
@@ -93,7 +88,6 @@ def request_step(url: str, key: EllipticCurvePrivateKey, ids: Collection[int] | 
 def _find_endpoint(url: str) -> str:
     """Return `url` if that is a gateway, which forwards requests, or the leader; else the leader's URL."""
     view = look(url, TIMEOUT_S)
-    _get_voters(url, view)
     asked = None if view.told_by is None else view.node(view.told_by)
     leader = None if view.leader is None else view.node(view.leader)
     if asked is None or leader is None or asked.role == "gateway" or asked.id == leader.id:

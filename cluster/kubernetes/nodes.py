@@ -31,7 +31,6 @@ class Nodes:
             raise Unavailable(str(refusal)) from refusal
 
     def list_voters(self) -> tuple[int, ...]:
-        """Return the leader's list of voters."""
         url, _ = self._find_leader()
         return fetch_voters(url).ids
 

@@ -43,7 +43,10 @@ class Scaling:
         self._target = release.peers
         authority = self._read_authority()
         self._count = decode_peer_count(authority.data)
-        self._nodes = Nodes(release, self._load_key(authority), max(self._count.listed, self._target))
+        key = load_pem_private_key(authority.data[AUTHORITY_KEY], None)
+        if not isinstance(key, EllipticCurvePrivateKey):
+            raise ConfigError(f"the Secret {release.name}-authority has a key of another type: restore it")
+        self._nodes = Nodes(release, key, max(self._count.listed, self._target))
 
     def begin(self) -> None:
         """List the new peers on all nodes, or take the votes of those whose pods will be deleted.
@@ -159,14 +162,6 @@ class Scaling:
         if authority := self._api.read(name):
             return authority
         raise ConfigError(f"the Secret {name} is missing: restore it")
-
-    def _load_key(self, authority: Secret) -> EllipticCurvePrivateKey:
-        key = load_pem_private_key(authority.data[AUTHORITY_KEY], None)
-        if not isinstance(key, EllipticCurvePrivateKey):
-            raise ConfigError(
-                f"the Secret {self._release.name}-authority has a key of another type: restore it"
-            )
-        return key
 
 
 def _superseded_error() -> ConfigError:

@@ -63,7 +63,11 @@ def plan_secrets(
     """
     for role in Role:
         release.configure(role, release.list_ids(role)[0], "127.0.0.1")
-    _require_authority(release, found)
+    if "authority" not in found and any(role in found for role in Role):
+        raise ConfigError(
+            f"the Secret {release.name}-authority is missing, and new keys would split the cluster: "
+            "restore it, or uninstall the release and delete its other Secrets"
+        )
     with tempfile.TemporaryDirectory() as name:
         authority = Path(name, "authority")
         _write_files(authority, found.get("authority", {}))
@@ -79,14 +83,6 @@ def plan_secrets(
             identities = _issue_identities(release, role, found.get(role, {}), authority, at)
             wanted[role] = identities | {file: own[file] for file in shared}
     return wanted
-
-
-def _require_authority(release: Release, found: Mapping[str, Files]) -> None:
-    if "authority" not in found and any(role in found for role in Role):
-        raise ConfigError(
-            f"the Secret {release.name}-authority is missing, and new keys would split the cluster: "
-            "restore it, or uninstall the release and delete its other Secrets"
-        )
 
 
 def _issue_identities(

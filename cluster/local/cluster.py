@@ -155,7 +155,6 @@ class Layout(msgspec.Struct, frozen=True):
         return f"gateway {node}" if node in self.gateway_ids() else f"peer {node}"
 
     def members(self) -> list[dict[str, Any]]:
-        """The `members` of `node.yml`."""
         return [self.member(node) for node in self.ids()]
 
     def member(self, node: int) -> dict[str, Any]:
@@ -212,7 +211,6 @@ class Layout(msgspec.Struct, frozen=True):
         return all(self.settings.get(key) == other.settings.get(key) for key in keys)
 
     def http_url(self, node: int) -> str:
-        """The URL of a node's HTTP server."""
         return f"http://{self.host(node)}:{self.member(node)['http']}"
 
     def moved(self) -> Layout | None:
@@ -224,9 +222,10 @@ class Layout(msgspec.Struct, frozen=True):
         end = first_outgoing_port()
         for base_port, http_port in ((self.base_port, self.http_port), (BASE_PORT, HTTP_PORT)):
             for step in range(1, MOVES_MAX + 1):
-                base = base_port + step * MOVE
-                http = http_port + step * MOVE
-                moved = msgspec.structs.replace(self, base_port=base, http_port=http)
+                shift = step * MOVE
+                moved = msgspec.structs.replace(
+                    self, base_port=base_port + shift, http_port=http_port + shift
+                )
                 ports = [port for node in moved.ids() for port in moved.ports(node)]
                 if max(port.number for port in ports) < end and not any(port.taken() for port in ports):
                     return moved
@@ -239,6 +238,11 @@ class Layout(msgspec.Struct, frozen=True):
         member = self.member(node)
         named = (("udp", "udp"), ("tcp", "tcp"), ("http", "tcp"))
         return [Port(HOST, kind, member[name]) for name, kind in named if name in member]
+
+
+def _is_usable(view: client.ClusterView) -> bool:
+    """`up` has checked the default JDK. A gateway misses it only until the peers restart."""
+    return view.ready or view.not_ready_reason.startswith(DEFAULT_JDK_MISSING)
 
 
 def authority_of(config: Path) -> Path:
@@ -294,6 +298,8 @@ class LocalCluster:
     def __init__(self, directory: Path) -> None:
         """Nothing is read or written yet."""
         self.directory = directory.absolute()
+        self._layout_file = self.directory / LAYOUT
+        self._unfinished_file = self.directory / UNFINISHED
 
     # --- layout and files --------------------------------------------------------------------------
 
@@ -328,19 +334,15 @@ class LocalCluster:
 
     @property
     def gateway_url(self) -> str:
-        """The URL of the first gateway."""
         return self.http_url(GATEWAY)
 
     def http_url(self, node: int) -> str:
-        """The URL of a node's HTTP server."""
         return self.layout.http_url(node)
 
     def node_directory(self, node: int) -> Path:
-        """The directory with all files of a node."""
         return self.directory / f"node-{node}"
 
     def config_file(self, node: int) -> Path:
-        """A node's `node.yml`."""
         return self.node_directory(node) / "node.yml"
 
     def output_file(self, node: int) -> Path:
@@ -498,6 +500,12 @@ class LocalCluster:
         """List all nodes, the first gateway first, as the process table shows them now."""
         return [self._process(node) for node in self.layout.ids()]
 
+    def find_process(self, node: int) -> NodeProcess:
+        """Return one of `processes`; raise ConfigError if there is no such node."""
+        if node not in self.layout.ids():
+            raise ConfigError(f"there is no node {node}: the nodes are {self.layout.describe_ids()}")
+        return self._process(node)
+
     def pids(self) -> dict[int, int]:
         """Return the process id of each node that runs."""
         return {process.id: process.pid for process in self.processes() if process.pid}
@@ -523,7 +531,7 @@ class LocalCluster:
 
         if self._unfinished_file.exists():
             raise EnvironmentFault("a change of the cluster's options was interrupted: run `javacluster up`")
-        missing = tuple(node for node in nodes or self.layout.ids() if not self._checked(node).pid)
+        missing = tuple(node for node in nodes or self.layout.ids() if not self.find_process(node).pid)
         for port in (port for node in missing for port in self.layout.ports(node)):
             if port.taken():
                 raise EnvironmentFault(self._explain(port))
@@ -577,11 +585,8 @@ class LocalCluster:
         moved = self.layout.moved()
         if moved is None:
             return f"{text}or choose others with --base-port and --http-port"
-        directory = (
-            ""
-            if self.directory == DIRECTORY.absolute()
-            else f" --directory {shlex.quote(str(self.directory))}"
-        )
+        is_default = self.directory == DIRECTORY.absolute()
+        directory = "" if is_default else f" --directory {shlex.quote(str(self.directory))}"
         ports = f"--base-port {moved.base_port} --http-port {moved.http_port}"
         return f"{text}or use other ports: `javacluster up{directory} {ports}`"
 
@@ -612,7 +617,7 @@ class LocalCluster:
         Raises:
             Unavailable: the node does not run.
         """
-        process = self._checked(node)
+        process = self.find_process(node)
         life = self._life(node)
         if life is None or not life.process.send(number):
             raise Unavailable(
@@ -646,9 +651,9 @@ class LocalCluster:
         fronts = self.layout.gateway_ids()
         peers = [life.process for node, life in lives.items() if node not in fronts]
         gateways = [life.process for node, life in lives.items() if node in fronts]
-        from cluster.local import node_files
+        from cluster.config import load
 
-        patience = node_files.drain_s(self.config_file(GATEWAY)) + STOP_MARGIN_S
+        patience = load(self.config_file(GATEWAY)).work.drain_s + STOP_MARGIN_S
         killed = set(stop(gateways, patience))
         if not drain_peers:  # no gateway is left to take their results
             for peer in peers:
@@ -683,12 +688,14 @@ class LocalCluster:
 
         def ready() -> bool:
             nonlocal view
-            self._require_running(nodes)
+            for node in nodes:
+                if not self._process(node).pid:
+                    raise EnvironmentFault(f"node {node} stopped: {self.last_words(node)}")
             try:
                 view = client.look(self.gateway_url)
-                # `up` has checked the default JDK. The gateway misses it only until the peers restart.
-                usable = view.ready or view.not_ready_reason.startswith(DEFAULT_JDK_MISSING)
-                return usable and view.leader is not None and all(self._serves(view, i) for i in nodes)
+                return (
+                    _is_usable(view) and view.leader is not None and all(self._serves(view, i) for i in nodes)
+                )
             except (Unavailable, RemoteProtocolError):
                 return False
 
@@ -730,23 +737,23 @@ class LocalCluster:
         if not alive or node == GATEWAY:
             return alive  # `view` comes from this gateway itself
         own = client.look(self.http_url(node))
-        usable = own.ready or own.not_ready_reason.startswith(DEFAULT_JDK_MISSING)
-        return usable and own.leader == view.leader
-
-    def _require_running(self, nodes: list[int]) -> None:
-        for node in nodes:
-            if not self._process(node).pid:
-                raise EnvironmentFault(f"node {node} stopped: {self.last_words(node)}")
+        return _is_usable(own) and own.leader == view.leader
 
     def last_words(self, node: int) -> str:
         """Return the last line that a node's process printed, or a text that names its empty output file."""
-        file = self.output_file(node)
+        return self._read_last_line(node).removeprefix("Error: ") or f"{self.output_file(node)} is empty"
+
+    def read_last_error(self, node: int) -> str:
+        """Return the error with which a node's process ended; empty if it was stopped, or never started."""
+        last = self._read_last_line(node)
+        return last.removeprefix("Error: ") if last.startswith("Error: ") else ""
+
+    def _read_last_line(self, node: int) -> str:
         try:
-            lines = file.read_text(encoding="utf-8", errors="replace").split("\n")
+            output = self.output_file(node).read_text(encoding="utf-8", errors="replace")
         except OSError:
-            lines = []
-        said = [line.strip() for line in lines if line.strip()]
-        return said[-1].removeprefix("Error: ") if said else f"{file} is empty"
+            return ""
+        return output.rstrip().rpartition("\n")[2].strip()
 
     def _process(self, node: int) -> NodeProcess:
         life = self._life(node)
@@ -756,11 +763,6 @@ class LocalCluster:
             return NodeProcess(node, life.process.pid, "")
         fates = {"": "ended by itself", signal.SIGTERM.name: "stopped by SIGTERM"}
         return NodeProcess(node, 0, f"DOWN ({fates.get(life.signal, f'killed by {life.signal}')})")
-
-    def _checked(self, node: int) -> NodeProcess:
-        if node not in self.layout.ids():
-            raise ConfigError(f"there is no node {node}: the nodes are {self.layout.describe_ids()}")
-        return self._process(node)
 
     def _life(self, node: int) -> Life | None:
         try:
@@ -783,11 +785,3 @@ class LocalCluster:
 
     def _process_file(self, node: int) -> Path:
         return self.node_directory(node) / "process.json"
-
-    @property
-    def _layout_file(self) -> Path:
-        return self.directory / LAYOUT
-
-    @property
-    def _unfinished_file(self) -> Path:
-        return self.directory / UNFINISHED

@@ -56,8 +56,7 @@ def list_releases(layout: Layout) -> list[int]:
 def describe_missing_default(layout: Layout) -> str:
     """Return a warning if this host lacks the JDK for programs that ask for no version; else nothing."""
     java = _java_settings(layout)
-    first, _further = in_order(java)
-    release = feature_release(first.version)
+    release = feature_release(in_order(java)[0].version)
     if java.default in {0, release}:
         return ""
     releases = list_releases(layout)

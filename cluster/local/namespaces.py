@@ -51,11 +51,9 @@ class Namespaces(msgspec.Struct, frozen=True):
 
     @property
     def bridge(self) -> str:
-        """The name of the bridge's interface."""
         return f"jcd{self.number}"
 
     def name(self, node: int) -> str:
-        """The name of a node's namespace."""
         return f"jcd{self.number}n{node}"
 
     def outer(self, node: int) -> str:
@@ -63,7 +61,6 @@ class Namespaces(msgspec.Struct, frozen=True):
         return f"{self.bridge}v{node}"
 
     def address(self, node: int) -> str:
-        """The address that a node listens at."""
         return f"198.18.{self.number}.{node + 1}"
 
     def inside(self, node: int) -> list[str]:

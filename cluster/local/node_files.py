@@ -1,6 +1,6 @@
 """The files of a node of an embedded cluster: its `node.yml`, and what the node needs before its first start.
 
-`LocalCluster` imports this module when it makes, changes or stops a cluster. The other commands do without
+`LocalCluster` imports this module when it makes, changes or starts a cluster. The other commands do without
 PyYAML, whose import takes a tenth of their start.
 """
 
@@ -17,7 +17,6 @@ from cluster.net.disk.atomic_write import PUBLIC_MODE, make_directory, replace_f
 
 
 def write_config(file: Path, document: dict[str, Any]) -> None:
-    """Write a `node.yml`."""
     replace_file(file, yaml.safe_dump(document, sort_keys=False).encode(), PUBLIC_MODE)
 
 
@@ -47,8 +46,3 @@ def forget_membership(config: NodeConfig) -> None:
 
     for name in (state_file.RECORD, drain_mark.FILE):
         Path(config.state_directory, name).unlink(missing_ok=True)
-
-
-def drain_s(file: Path) -> float:
-    """Return how long a node may take to finish its programs."""
-    return load(file).work.drain_s

@@ -82,7 +82,7 @@ class Process(msgspec.Struct, frozen=True):
             return ()
         members = (
             Process.of(pid)
-            for pid in _pids()
+            for pid in map(int, filter(str.isdigit, os.listdir(PROC)))
             if pid != self.pid and (fields := fields_of(pid)) and int(fields[_SESSION]) == self.pid
         )
         return tuple(member for member in members if member)
@@ -158,12 +158,11 @@ def bury(process: Process, program: str) -> tuple[Process, ...]:
 def wait_until(condition: Callable[[], bool], patience_s: float, pause_s: float = POLL_S) -> bool:
     """Check `condition` until it holds or `patience_s` is over; return whether it held."""
     deadline = time.monotonic() + patience_s
-    while True:
-        if condition():
-            return True
+    while not condition():
         if time.monotonic() >= deadline:
             return False
         time.sleep(pause_s)
+    return True
 
 
 class Port(msgspec.Struct, frozen=True):
@@ -231,10 +230,6 @@ def require_free(ports: Iterable[Port]) -> None:
                 f"{port.kind} port {port.number} of {port.host} is taken{' by ' + owner if owner else ''}: "
                 "stop that process, or choose others with --base-port and --http-port"
             )
-
-
-def _pids() -> Iterable[int]:
-    return (int(entry.name) for entry in PROC.iterdir() if entry.name.isdigit())
 
 
 def fields_of(pid: int) -> list[str]:

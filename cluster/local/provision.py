@@ -47,16 +47,9 @@ def provision(config: NodeConfig, authority: Path, *, named: bool = True) -> lis
         EnvironmentFault: a file can't be written, an existing one belongs to another node, or the certificate
             must be replaced and only an authority elsewhere can do that.
     """
-    wanted = dict.fromkeys(
-        [
-            authority / AUTHORITY,
-            Path(config.key_file),
-            Path(config.tls.certificate),
-            Path(config.tls.authority),
-            Path(config.state_directory) / RECORD,
-        ]
-    )
-    before = {path: _content(path) for path in wanted}
+    record = Path(config.state_directory, RECORD)
+    secrets = map(Path, (config.key_file, config.tls.certificate, config.tls.authority))
+    before = {path: _content(path) for path in (authority / AUTHORITY, *secrets, record)}
     certificates = Path(config.tls.certificate).parent
     expected = tuple(str(certificates / name) for name in (AUTHORITY, NODE, NODE_KEY))
     if (config.tls.authority, config.tls.certificate, config.tls.key) != expected:
@@ -71,7 +64,7 @@ def provision(config: NodeConfig, authority: Path, *, named: bool = True) -> lis
         create_key_file(Path(config.key_file))
         issue(authority, config.cluster, NodeId(config.node), config.me.role, certificates)
     make_record(config)
-    return [str(path) for path in wanted if _content(path) != before[path]]
+    return [str(path) for path, content in before.items() if _content(path) != content]
 
 
 def _content(path: Path) -> bytes | None:

@@ -63,16 +63,11 @@ def merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
         found.update(_leaves({key: value}))
     kept = {key: value for key, value in found.items() if value is not None}
     for key, value in kept.items():
-        _require_storable(key, value)
+        try:
+            msgspec.json.encode({key: value})
+        except (TypeError, UnicodeEncodeError):
+            raise ConfigError(f"$.{key}: has a key that is not a text") from None
     return kept
-
-
-def _require_storable(key: str, value: object) -> None:
-    """The schema does not ensure this, because it ignores unknown keys in `limits` with their values."""
-    try:
-        msgspec.json.encode({key: value})
-    except (TypeError, UnicodeEncodeError):
-        raise ConfigError(f"$.{key}: has a key that is not a text") from None
 
 
 def assign(document: dict[str, Any], key: str, value: object) -> None:

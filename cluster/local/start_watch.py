@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 
 from cluster.core.membership.node_metadata import PREPARING
 from cluster.java.jdk.artifact_cache import MAKING
@@ -70,20 +70,16 @@ class StartWatch:
         for node, said in self._said.items():
             if said:
                 together.setdefault(_HOW_FAR.sub("", said), []).append(node)
-        return "; ".join(f"{self._call(nodes)}: {self._least(nodes)}" for nodes in together.values())
+        parts = []
+        for nodes in together.values():
+            least_far = min((self._said[node] for node in nodes), key=_numbers).removeprefix(PREPARING)
+            parts.append(f"{', '.join(self._names[node] for node in nodes)}: {least_far}")
+        return "; ".join(parts)
 
     def waiting(self) -> list[tuple[int, str, float]]:
         """Return each node that does not serve yet, what it says, and for how many seconds."""
         now = self._clock()
         return [(node, said, now - self._changed_at[node]) for node, said in self._said.items() if said]
-
-    def _call(self, nodes: Iterable[int]) -> str:
-        return ", ".join(self._names[node] for node in nodes)
-
-    def _least(self, nodes: Iterable[int]) -> str:
-        """Return what the node says that is the least far of these, which are at the same step."""
-        said = min((self._said[node] for node in nodes), key=_numbers)
-        return said.removeprefix(PREPARING)
 
 
 def _numbers(said: str) -> list[int]:

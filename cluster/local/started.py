@@ -36,16 +36,13 @@ def wait_until_started(
     leaderless: dict[int, str] = {}
 
     def settled() -> bool:
-        processes = {process.id: process for process in cluster.processes()}
+        running = cluster.pids()
         for node in nodes:
-            if not processes[node].pid:
+            if node not in running:
                 raise EnvironmentFault(f"{cluster.layout.name(node)} stopped: {cluster.last_words(node)}")
-        fronts = cluster.layout.gateway_ids()
-        peers = sum(1 for node, process in processes.items() if process.pid and node not in fronts)
-        quorum = peers > len(cluster.layout.peer_ids()) // 2
-        done = [
-            _settled(node, quorum=quorum) for node in nodes
-        ]  # each node is asked, so that `watch` hears it
+        peers = cluster.layout.peer_ids()
+        quorum = len(running.keys() & peers) > len(peers) // 2
+        done = [_settled(node, quorum=quorum) for node in nodes]  # a list, so that `watch` hears each node
         return all(done)
 
     def _settled(node: int, *, quorum: bool) -> bool:

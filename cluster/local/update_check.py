@@ -27,7 +27,7 @@ def require_adjacent_release(cluster: LocalCluster) -> None:
     Raises:
         ConfigError: one of them is more than one release older or newer.
     """
-    running = [process.id for process in cluster.processes() if process.pid] if cluster.exists else []
+    running = cluster.pids() if cluster.exists else {}
     for asked in running:
         try:
             view = msgspec.json.decode(look_raw(cluster.http_url(asked)), type=_View)

@@ -30,7 +30,6 @@ class DisabledExercises(Extension):
 
 
 def select_extensions(settings: GatewaySettings, reactor: Any) -> list[ExtensionFactory]:
-    """Return the factories of a gateway's extensions."""
     if not settings.exercises:
         return [lambda _context: DisabledExercises()]
     from cluster.teaching.exercise_server.extension import Exercises

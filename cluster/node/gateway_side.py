@@ -96,7 +96,6 @@ class GatewaySide:
         return self._jobs.offloader.wait_until_idle()
 
     def read_store_status(self) -> JobStoreStatus | None:
-        """Return the status of the job store."""
         return self._context.store_status()
 
     def read_metrics(self) -> Iterator[Reading]:

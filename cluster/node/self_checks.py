@@ -95,7 +95,6 @@ class SelfChecks:
         self._jdk_check.check_now()
 
     def stop(self) -> None:
-        """End the checks."""
         self._disk_check.stop()
         self._jdk_check.stop()
         self._store_poll.close()

@@ -71,7 +71,10 @@ class _RotatingFile(logging.handlers.RotatingFileHandler):
             stream.write(batch)
             stream.flush()
         except (OSError, ValueError):  # such as a full disk or a missing directory; it must not stop the node
-            self._discard_stream()
+            if self.stream is not None:
+                with contextlib.suppress(OSError, ValueError):
+                    self.stream.close()
+            self.stream = None
             return False
         return True
 
@@ -79,13 +82,6 @@ class _RotatingFile(logging.handlers.RotatingFileHandler):
         if self.stream is None:
             self.stream = self._open()
         return self.stream
-
-    def _discard_stream(self) -> None:
-        stream = self.stream
-        self.stream = None
-        if stream is not None:
-            with contextlib.suppress(OSError, ValueError):
-                stream.close()
 
 
 class _Log:
@@ -213,10 +209,7 @@ class NodeLogs:
         for number in range(log.keep + 1):
             path = log.path if number == 0 else log.path.with_name(f"{log.path.name}.{number}")
             wanted = lines - found.count(b"\n")
-            if wanted <= 0:
-                break
-            part = _tail_of(path, wanted, TAIL_BYTES_MAX - len(found))
-            if not part:
+            if wanted <= 0 or not (part := _tail_of(path, wanted, TAIL_BYTES_MAX - len(found))):
                 break
             found = part + found
         return found
@@ -294,32 +287,19 @@ def _printable(text: str) -> str:
 
 
 def _tail_of(path: Path, lines: int, most: int) -> bytes:
-    """Return the last whole lines of a file, read from its end; empty when it can't be read."""
-    if most <= 0:
-        return b""
+    """Return the last whole lines in the last `most` bytes of a file; empty when it can't be read."""
     blocks: list[bytes] = []
-    size = 0
     newlines = 0
     try:
         with path.open("rb") as file:
             position = file.seek(0, os.SEEK_END)
-            while position > 0 and size < most and newlines <= lines:
-                step = min(BLOCK, position, most - size)
-                position -= step
-                file.seek(position)
-                block = file.read(step)
-                blocks.append(block)
-                size += len(block)
-                newlines += block.count(b"\n")
+            first = max(0, position - most)
+            while position > first and newlines <= lines:
+                step = min(BLOCK, position - first)
+                position = file.seek(position - step)
+                blocks.append(file.read(step))
+                newlines += blocks[-1].count(b"\n")
     except OSError:
         return b""
-    data = b"".join(reversed(blocks))
-    surplus = newlines - lines
-    if surplus <= 0 and position > 0:
-        surplus = 1  # the first line is not whole
-    if surplus > newlines:
-        return b""
-    start = 0
-    for _ in range(surplus):
-        start = data.index(b"\n", start) + 1
-    return data[start:]
+    surplus = max(newlines - lines, 1 if position else 0)  # a line in the middle of a file may be cut
+    return b"" if surplus > newlines else b"".join(reversed(blocks)).split(b"\n", surplus)[-1]

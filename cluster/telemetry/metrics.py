@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache
-from typing import Literal
+from typing import Any, Literal
 
 import attrs
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
@@ -104,56 +104,26 @@ class Metrics:
         self._registry = CollectorRegistry()
         self._snapshots = _Snapshots(readings)
         self._registry.register(self._snapshots)
-        phases = Histogram(
-            "javacluster_job_seconds",
-            "Duration of jobs by phase; cached answers count only in `total`.",
-            ("phase",),
-            buckets=PHASE_BUCKETS_S,
-            registry=self._registry,
-        )
-        jobs = Counter(
-            "javacluster_jobs",
-            "Answers to clients by verdict or reason of refusal.",
-            ("verdict",),
-            registry=self._registry,
-        )
-        verdicts = Counter(
-            "javacluster_worker_verdicts",
-            "Verdicts by the worker that gave them. Each shard counts; cached answers do not.",
-            ("worker", "verdict"),
-            registry=self._registry,
-        )
-        self._cached = Counter(
-            "javacluster_cached_answers", "Answers taken from the cache.", registry=self._registry
-        )
-        responses = Counter(
-            "javacluster_http_responses",
-            "HTTP answers by endpoint and status; a stream counts when it begins.",
-            ("endpoint", "status"),
-            registry=self._registry,
-        )
-        opened = Gauge(
-            "javacluster_http_open",
-            "HTTP requests that are waiting or being answered: programs, long polls, streams.",
-            ("endpoint",),
-            registry=self._registry,
-        )
-        durations = Histogram(
-            "javacluster_http_seconds",
-            "Time from an HTTP request to the end of its answer, or until its client disconnected.",
-            ("endpoint",),
-            buckets=ENDPOINT_BUCKETS_S,
-            registry=self._registry,
-        )
-        # Look up each label's metric once, as every request needs it; the families keep them all anyway.
-        self._phase = cache(phases.labels)
-        self._job = cache(jobs.labels)
-        self._verdict = cache(verdicts.labels)
+
+        def define(kind: Any, name: str, text: str, *labels: str, **options: Any) -> Callable[..., Any]:
+            """Return the cached look-up of a family's metrics by their labels, which every request needs."""
+            return cache(kind(f"javacluster_{name}", text, labels, registry=self._registry, **options).labels)
+
+        text = "Duration of jobs by phase; cached answers count only in `total`."
+        self._phase = define(Histogram, "job_seconds", text, "phase", buckets=PHASE_BUCKETS_S)
+        self._job = define(Counter, "jobs", "Answers to clients by verdict or reason of refusal.", "verdict")
+        text = "Verdicts by the worker that gave them. Each shard counts; cached answers do not."
+        self._verdict = define(Counter, "worker_verdicts", text, "worker", "verdict")
+        text = "Answers taken from the cache."
+        self._cached = Counter("javacluster_cached_answers", text, registry=self._registry)
+        text = "HTTP answers by endpoint and status; a stream counts when it begins."
+        self._response = define(Counter, "http_responses", text, "endpoint", "status")
+        text = "HTTP requests that are waiting or being answered: programs, long polls, streams."
+        self._opened = define(Gauge, "http_open", text, "endpoint")
+        text = "Time from an HTTP request to the end of its answer, or until its client disconnected."
+        self._duration = define(Histogram, "http_seconds", text, "endpoint", buckets=ENDPOINT_BUCKETS_S)
         self._workers: set[int] = set()
         self._last_job = ""
-        self._response = cache(responses.labels)
-        self._opened = cache(opened.labels)
-        self._duration = cache(durations.labels)
 
     def answered(self, result: JobResult | Refusal, cached: bool, seconds: float) -> None:
         """Count a job's response; `seconds` is the time since its request arrived."""

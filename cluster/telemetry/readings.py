@@ -28,7 +28,6 @@ def _counter(name: str, text: str, value: float, labels: Mapping[str, str] = _NO
 
 
 def readings_of(snapshot: NodeSnapshot) -> Iterator[Reading]:
-    """Yield all readings of a core's snapshot."""
     yield from _consensus(snapshot)
     yield from _membership(snapshot)
     yield from _latency(snapshot.latency)

@@ -44,7 +44,10 @@ class StartReport:
     def step(self, name: str, how_far: str) -> None:
         """Report the current step; an empty name says that the start is over, or was given up."""
         if not name:
-            self._end()
+            self._timer.cancel()
+            self.text = ""
+            self._logged.clear()
+            self._publish_change()
             return
         self.text = f"{name} ({how_far})" if how_far else name
         if name not in self._logged:
@@ -58,14 +61,9 @@ class StartReport:
         if self.text not in self._logged:
             self._logged.add(self.text)
             self._log(self.text)
+        self._publish_change()
+
+    def _publish_change(self) -> None:
         if self.text != self._published:
             self._published = self.text
             self._publish(self.text)
-
-    def _end(self) -> None:
-        self._timer.cancel()
-        self.text = ""
-        self._logged.clear()
-        if self._published:
-            self._published = ""
-            self._publish("")

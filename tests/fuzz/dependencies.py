@@ -93,7 +93,7 @@ def read_checkstyle(data: bytes) -> None:
 
 def read_errors(data: bytes) -> None:
     """Look for a hint in any text."""
-    if feature := find_newer_feature(data.decode(errors="replace"), 17, ()):
+    if feature := find_newer_feature(data.decode(errors="replace"), 17):
         require(len(describe_need(feature, 17)) < 400, "a hint is short")
 
 

@@ -1,5 +1,6 @@
 """Hints for programs that need a newer Java, from the text of a real javac 17."""
 
+import re
 import subprocess
 
 import pytest
@@ -81,7 +82,7 @@ GET_FIRST = """Main.java:3: error: cannot find symbol
 
 
 def version_hint(text, jdk):
-    return describe_need(find_newer_feature(text, jdk, ()), jdk)
+    return describe_need(find_newer_feature(text, jdk), jdk)
 
 
 def test_the_hint_names_the_feature_and_both_releases():
@@ -90,8 +91,8 @@ def test_the_hint_names_the_feature_and_both_releases():
 
 
 def test_there_is_no_hint_if_the_jdk_has_the_feature_or_the_class_is_the_programs():
-    assert find_newer_feature(GET_FIRST, 21, ()) is None
-    assert find_newer_feature(GET_FIRST, 17, {"List"}) is None
+    assert find_newer_feature(GET_FIRST, 21) is None
+    assert find_newer_feature(re.sub(r"\w+\.java", "List.java", GET_FIRST), 17) is None
 
 
 def test_a_low_release_option_and_a_newer_library_are_named():

@@ -53,9 +53,8 @@ class ClassRuns(msgspec.Struct, frozen=True):
             return console.collect("compiling", _LiveJob(events).list_results(), self.sources, includes)
 
     def _describe_progress(self, running: str) -> str:
-        done = sum(
-            count for name, count in self.schedule.classes.items() if name < running
-        )  # in sorted order
+        # Classes run in sorted order.
+        done = sum(count for name, count in self.schedule.classes.items() if name < running)
         return f"{done} of {pluralize(self.total, 'test')}, running {running.rpartition('.')[2]}"
 
 
@@ -78,7 +77,6 @@ class _LiveJob:
         return list(self._finished[name].values())
 
     def list_results(self) -> Iterator[ProgramResult]:
-        """Yield the result of each job."""
         yield from self._results
         yield from (event for event in self._events if isinstance(event, ProgramResult))
 

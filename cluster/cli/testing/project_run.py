@@ -170,9 +170,8 @@ class ProjectRun:
             partition = Partition(files, self._runtimes.request.source_bytes - ADDED_BYTES)
             classes = [name for text in sources.texts.values() for name in read_declarations(text).names()]
             for _classes, part in partition.split(classes):
-                if not self._console.collect(
-                    "compiling", replace(suite, files=part).compile(), sources, bool
-                ):
+                results = replace(suite, files=part).compile()
+                if not self._console.collect("compiling", results, sources, bool):
                     return
 
     def _read_files(self, module: Module, cases: Sequence[Pair] = ()) -> ModuleFiles:
@@ -238,11 +237,8 @@ class ProjectRun:
             suite = self._create_suite(replace(files, tests=schedule.deselect()), build)
             sources = Sources({**files.sources, **files.tests}, files.origins)
             total = sum(schedule.classes.values()) + len(cases)
-            if (
-                self._run_classes(suite, ClassRuns(schedule, console, sources, total))
-                and assignment
-                and cases
-            ):
+            can_continue = self._run_classes(suite, ClassRuns(schedule, console, sources, total))
+            if can_continue and assignment and cases:
                 self._run_cases(suite, assignment, cases, sources)
         # A suite can run excluded tests. Only its results show which, and an error leaves that unknown.
         if schedule.may_have_suite and not console.errors:
@@ -326,9 +322,6 @@ class ProjectRun:
 
 def _list_files(cases: Sequence[Pair]) -> list[str]:
     return [path for case in cases for path in case.paths]
-
-
-# The limits and Java options of `javacluster test`: those of the planner, and the command line's.
 
 
 def choose_limits(

@@ -120,8 +120,7 @@ def _list_frames(trace: str, sources: Sources) -> Iterator[str]:
 def _compare(expected: str, actual: str) -> Iterator[str]:
     """Yield both values, from just before their first difference."""
     values = {"expected:": expected.split("\n"), "actual:": actual.split("\n")}
-    pairs = enumerate(zip_longest(*values.values()))
-    line = next((at for at, (one, other) in pairs if one != other), 0)
+    line = _find_difference(*values.values())
     first = max(0, line - 2) if line >= LINES_MAX else 0
     column = _find_difference(*("".join(lines[line : line + 1]) for lines in values.values()))
     start = column - WIDTH_MAX // 4 if column >= WIDTH_MAX else 0
@@ -144,7 +143,7 @@ def _compare(expected: str, actual: str) -> Iterator[str]:
         yield f"{label:10}" + f"\n{'':10}".join(shown)
 
 
-def _find_difference(one: str, other: str) -> int:
+def _find_difference(one: Sequence[str], other: Sequence[str]) -> int:
     return next((at for at, (a, b) in enumerate(zip_longest(one, other)) if a != b), 0)
 
 

@@ -45,7 +45,6 @@ class Suite(msgspec.Struct, frozen=True):
                 return
 
     def compile(self) -> Iterator[ProgramResult]:
-        """Compile the sources and the tests."""
         program = RunRequest(files={**self.files.sources, **self.files.tests})
         yield self.send(compile_only(merge(self.options, program)), {})
 

@@ -241,7 +241,7 @@ def test_the_log_of_a_node_that_hangs_is_read_from_its_file(tmp_path, monkeypatc
     log = cluster.node_directory(1) / "log"
     log.mkdir(parents=True)
     (log / "summary.log").write_text("t1 one\n", encoding="utf-8")
-    monkeypatch.setattr(LocalCluster, "processes", lambda _self: [SimpleNamespace(id=1, pid=100)])
+    monkeypatch.setattr(LocalCluster, "find_process", lambda _self, _node: SimpleNamespace(pid=100))
     monkeypatch.setattr("cluster.cli.status.client.log_lines", time_out)
     ran = invoke("logs", "1", "--directory", str(tmp_path / "c"))
     assert ran.stdout == "t1 one\n"
