@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import glob
 import re
 from collections.abc import Callable, Sequence
 from posixpath import basename
@@ -12,7 +13,7 @@ import attrs
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.protection import Policy, select_tests
@@ -88,14 +89,18 @@ def doubt_data(
     """Return the doubts about a submission that has lost points, and may have lacked a file."""
     assignment = rubric.assignment
     doubts = []
-    if left_out := assignment.list_unnamed():
+    # A second doubt about a file would put the opposite answer into the same settings.
+    answers = (each for doubt in list_doubts(rubric.warnings, assignment.settings) for each in doubt.answers)
+    in_doubt = {pattern for each in answers for pattern in each.settings.get("leave_out", ())}
+    if left_out := [path for path in assignment.list_unnamed() if glob.escape(path) not in in_doubt]:
         named = NamedPaths.in_code(program.sources.values(), left_out)
         for path in filter(named.has, left_out):
             give = offer_files(assignment, [path], "programs read it")
             if path not in named.spelled and basename(path) in named.spelled and not named.find_folder(path):
                 give = Answer("programs read it: move it to the top, and list it under `files`")
             cause = f"it names {path}, which is left out, because nothing in the assignment names it"
-            doubts.append(Doubt(cause, (give, Answer("programs must not get it", {"leave_out": [path]}))))
+            withhold = Answer("programs must not get it", {"leave_out": [glob.escape(path)]})
+            doubts.append(Doubt(cause, (give, withhold)))
     if rubric.is_from_solution or not assignment.tests or not rubric.policy.is_protected:
         return doubts
     if opened := set(results[0].opened_files):
