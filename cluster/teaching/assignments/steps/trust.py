@@ -162,11 +162,14 @@ def _doubt_classes(
                 ),
             )
         # With a solution, such a field is guarded.
-        is_open = assignment.shown is not None and source not in helpers and not solution
+        is_open = source not in helpers and not solution
         if is_open and (fields := abbreviate(list_open_expectations(source, assignment.select(Role.TEST)))):
             yield Doubt(
                 f"the tests take an expected value from {fields}, which a submission can change",
-                (Answer("declare it `final`"), confirm(f"variable {fields}", "submissions are to change it")),
+                (
+                    Answer("add a solution, or make it `final` and unmodifiable"),
+                    confirm(f"variable {fields}", "submissions are to change it"),
+                ),
             )
         # A superclass's constructor gets the object, and can call its methods without naming its class.
         is_heir = not written.isdisjoint(_SUPERCLASS.findall(strip_code(source.text)))

@@ -45,7 +45,9 @@ _DECLARATION = _compile(
     rf"(?P<type>[A-Z]\w*+|var)(?=[\s<]) {_GENERICS}(?P<name>\w++) (?>= new\s++(?P<new>\w++)|[=;:])"
 )
 _EXPECTED = _compile(rf"assertEquals \( (?P<expected>(?>[^(),;]++|{ARGUMENTS})++), (?!{_LITERAL} [,)])")
-_STATIC_FIELD = _compile(r"((?>final\s++)?+static\s[^;=(){}]{0,200}?)\b(\w++) [=;]")
+_STATIC_FIELD = _compile(
+    r"((?>final\s++)?+static\s[^;=(){}]{0,200}?)\b(\w++) [=;] (\w++ \. (?>of|copyOf|unmodifiable))?"
+)
 
 
 class _Weakness(NamedTuple):
@@ -149,10 +151,14 @@ def doubt_unchecked_fields(allowed: Iterable[str], sources: Sequence[SourceFile]
 
 
 def list_open_expectations(source: SourceFile, tests: Sequence[SourceFile]) -> list[str]:
-    """Return the variable static fields of a source from which the tests compute an expected value."""
+    """Return the changeable static fields of a source from which the tests compute an expected value."""
     code = "\n".join(blank_tokens(test.text) for test in tests)
     expected = " ".join(found["expected"] for found in _EXPECTED.finditer(code))
-    fields = {name for head, name in _STATIC_FIELD.findall(blank_tokens(source.text)) if "final" not in head}
+    fields = {
+        name
+        for head, name, immutable in _STATIC_FIELD.findall(blank_tokens(source.text))
+        if "final" not in head or (re.search(r"[<\[]", head) and not immutable)
+    }
     return sorted(
         f"{owner}.{name}"
         for owner, name in set(re.findall(r"\b(\w++)\.(\w++)", expected))

@@ -235,13 +235,12 @@ def settle_by_names(rubric: Rubric) -> Rubric:
         unclear += (file for file in vague if rubric.policy.is_protected and not rank(mentions.program, file))
         vague = [file for file in vague if rank(mentions.program, file)]
     public, hidden = mentions.split_by_visibility(rubric)
-    notices: list[str | Doubt] = []
+    notices: list[Doubt] = []
     computed = [file for file in assignment.data if file not in {*public, *hidden, *unclear, *vague}]
     if len(computed) > 1 and any(item.hidden for item in rubric.items):
-        notices.append(
-            f"Visible tests get {abbreviate(list_paths(computed))} too: add a solution, whose runs show "
-            "which of these files only hidden tests need"
-        )
+        names = abbreviate(list_paths(computed))
+        answers = (Answer("add a solution"), confirm(f"visible {names}", "students may see these files"))
+        notices.append(Doubt(f"visible tests get {names}, which only hidden tests may need", answers))
     assignment = restrict(assignment, secret=unclear, hidden=hidden, left_out=dict.fromkeys(vague, UNNAMED))
     if paths := list_paths(
         file for file in vague if rank(mentions.tests, file) or rank(mentions.program, file)

@@ -79,17 +79,20 @@ def test_given_class_with_which_tests_read_files_is_overridable_in_grade(tmp_pat
     [
         ("static int rate = 2", "assertEquals((1 + Money.rate) * 7, Calc.of(7));", 1),
         ("static final int rate = 2", "assertEquals(7 * Money.rate, Calc.of(7));", 0),
+        ("static final int[] ALL = {2}", "assertEquals(7 * Money.ALL[0], Calc.of(7));", 1),
+        ("static final List<Long> ALL = List.of(2L)", "assertEquals(Money.ALL.get(0), Calc.of(7));", 0),
         ("static int rate = 2", "Money.rate = 3; assertEquals(7 * Money.rate, Calc.of(7));", 0),
         ("static int rate", "Calc.raise(); assertEquals(1, Money.rate); assertEquals(Money.rate, 1);", 0),
     ],
 )
+@pytest.mark.parametrize("shown", [None, ()])
 def test_expected_value_in_a_variable_of_a_trusted_class_is_a_doubt_without_a_solution(
-    tmp_path, field, code, doubts
+    tmp_path, field, code, doubts, shown
 ):
     test = f"class CalcTest {{ @org.junit.jupiter.api.Test void a() {{ {code} }} }}"
     files = {"CalcTest.java": test, "Money.java": f"class Money {{ {field}; }}"}
     settings = "provided_files: [Money.java]"
-    assert len(list_causes(protect(read(tmp_path, files, settings, shown=())))) == doubts
+    assert len(list_causes(protect(read(tmp_path, files, settings, shown)))) == doubts
 
 
 def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_one(tmp_path):

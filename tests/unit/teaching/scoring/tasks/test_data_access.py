@@ -49,6 +49,13 @@ def test_file_is_hidden_if_only_hidden_code_can_compute_its_name(tmp_path, visib
     assert (select(rubric, "is_hidden"), select(rubric, "is_secret")) == (expected, "")
 
 
+def test_computed_files_that_visible_and_hidden_tests_share_are_a_doubt(tmp_path):
+    code = 'Tax.of("case" + n + ".txt");'
+    rubric = settle_by_names(prepare(tmp_path, code, code, "case1.txt case2.txt"))
+    (doubt,) = list_doubts(rubric.warnings, rubric.assignment.settings)
+    assert doubt.answers[1].settings == {"confirmed": ["visible case1.txt, case2.txt"]}
+
+
 def test_file_that_a_test_passes_to_the_starter_code_is_no_doubt(tmp_path):
     files = {"Tax.java": "class Tax { static int of(String name) { return 0; } }"}
     files["assignment.yml"] = "student_files: [Tax.java]"
@@ -90,7 +97,7 @@ def test_file_that_only_its_folder_names_is_left_out_until_the_doubt_is_answered
         "",
         "data/may.txt data/1 data/notes.txt",
     )
-    rubric = settle_by_names(prepare(tmp_path, *code))
+    rubric = settle_by_names(prepare(tmp_path, *code, **{"assignment.yml": ""}))
     assert select(rubric, "path") == "data/1 data/may.txt"
     (doubt,) = list_doubts(rubric.warnings, rubric.assignment.settings)
     answers = json.dumps(apply_answers(rubric.assignment.settings, [doubt.answers[choice]]))
