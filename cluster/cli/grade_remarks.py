@@ -20,18 +20,15 @@ class ClassRemarks:
         self.unfinished: list[str] = []
         """The students with a test that the cluster did not finish."""
         for grade in grades:
-            self._add(grade)
-
-    def _add(self, grade: Grade) -> None:
-        self._count += 1
-        for note in dict.fromkeys(grade.notes):
-            self._notes[note].append(grade.name)
-        for file in grade.changed_tests:
-            self._changed_tests[file].append(grade.name)
-        if grade.points is None and not grade.doubts:
-            self._troubles[grade.trouble].append(grade.name)
-            if grade.inconclusive:
-                self.unfinished.append(grade.name)
+            self._count += 1
+            for note in dict.fromkeys(grade.notes):
+                self._notes[note].append(grade.name)
+            for file in grade.changed_tests:
+                self._changed_tests[file].append(grade.name)
+            if grade.points is None and not grade.doubts:
+                self._troubles[grade.trouble].append(grade.name)
+                if grade.inconclusive:
+                    self.unfinished.append(grade.name)
 
     def is_shared(self, remark: str) -> bool:
         """Whether several students have this note, or this reason for an empty grade."""

@@ -43,8 +43,7 @@ def _find_statement(folder: Path) -> Path | None:
 
 def read_statement(folder: Path, warnings: list[str]) -> Statement:
     """Return the statement, which is empty if there is none."""
-    file = _find_statement(folder)
-    if file is None:
+    if (file := _find_statement(folder)) is None:
         return Statement("", "")
     markdown = source_text(file.name, entry_of(file).read(), warnings)
     return Statement(markdown, file.parent.relative_to(folder).as_posix())

@@ -66,14 +66,9 @@ def grading_steps(
 
 
 def grade_with(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Sequence[Submission]) -> Steps:
-    """Act as `grading_steps`, but reach the cluster only through the queue."""
-    return _pass_gate(_grade(queue, runtimes, model, found))
-
-
-def _pass_gate(steps: Steps) -> Steps:
-    """Act as `yield from steps`, but each grade waits for the class's evidence, and passes the gate."""
+    """Act as `grading_steps` with a queue. Each grade waits for the class's evidence, and passes the gate."""
     unproven = UnprovenTests()
-    with closing(steps):
+    with closing(_grade(queue, runtimes, model, found)) as steps:
         for step in (loop := StepLoop(steps)):
             if isinstance(step, Grade):
                 yield from (withhold(grade) for grade in unproven.admit(step))

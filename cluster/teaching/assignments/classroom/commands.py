@@ -174,7 +174,7 @@ class _Shell:
     def _parse_make(self, arguments: Sequence[str], folder: str) -> None:
         text = self._read_script((_locate(folder, name) for name in NAMES), "make")
         try:
-            makefile = parse_makefile(text)
+            rules, phony = parse_makefile(text)
         except ValueError as error:
             raise Unsupported(str(error)) from error
         goals = [word for word in arguments if word not in {"-s", "--silent"}]
@@ -183,12 +183,12 @@ class _Shell:
 
         def make(target: str) -> None:
             has_file = any(self.read(_locate(folder, target) + end) is not None for end in ("", "/"))
-            if len(done) > _SCRIPTS_MAX or (has_file and target not in makefile.phony):
+            if len(done) > _SCRIPTS_MAX or (has_file and target not in phony):
                 raise Unsupported(f"make {target}")  # the file's age decides whether the recipe runs
             done.add(target)
-            prerequisites, recipe = makefile.rules[target]
+            prerequisites, recipe = rules[target]
             for each in prerequisites:
-                if each in makefile.rules and each not in done:
+                if each in rules and each not in done:
                     make(each)
             for line in recipe:
                 if "$" in line:
@@ -196,8 +196,8 @@ class _Shell:
                 self.log += [] if is_silent or line.startswith("@") else [line]
                 self.parse(line.removeprefix("@"), folder)
 
-        for goal in goals or list(makefile.rules)[:1]:
-            if goal not in makefile.rules:
+        for goal in goals or list(rules)[:1]:
+            if goal not in rules:
                 raise Unsupported(f"make {goal}")
             if goal not in done:
                 make(goal)
@@ -360,8 +360,7 @@ def _parse_tags(names: Sequence[str]) -> frozenset[str]:
 
 def _parse_gradle(words: Iterator[str], folder: str, read: Reader) -> Selection | Program | None:
     tasks: dict[str, list[str]] = {"test": [], "run": [], "build": []}
-    patterns = []
-    own_tasks = []
+    patterns, own_tasks = [], []
     arguments = ""
     is_quiet = skips_tests = False
     for word in words:

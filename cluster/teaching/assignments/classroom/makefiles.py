@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
-
-import attrs
 
 NAMES = ("GNUmakefile", "makefile", "Makefile")
 """The files that `make` looks for, in its order."""
@@ -17,21 +14,10 @@ _RULE = re.compile(r"(\w[\w./-]*|\.PHONY) *:([\w./*\s-]*)")
 _SPECIAL_VARIABLES = frozenset({"SHELL", "MAKEFLAGS", "VPATH", "PATH"})
 
 
-@attrs.frozen
-class Makefile:
-    """The rules of a Makefile, in its order.
+def parse_makefile(text: str) -> tuple[dict[str, tuple[list[str], list[str]]], list[str]]:
+    """Return the prerequisites and the recipe of each target in their order, and the phony targets.
 
-    Attributes:
-        rules: the prerequisites and the recipe of each target.
-        phony: targets that run even if a file has their name.
-    """
-
-    rules: Mapping[str, tuple[list[str], list[str]]]
-    phony: frozenset[str]
-
-
-def parse_makefile(text: str) -> Makefile:
-    """Return the rules, with variables expanded. Other references stay in the recipes.
+    Variables are expanded. Other references stay in the recipes.
 
     Raises:
         ValueError: with a line that is neither a plain rule nor a variable.
@@ -64,6 +50,4 @@ def parse_makefile(text: str) -> Makefile:
         else:
             recipe = []
             rules[rule[1]] = (rule[2].split(), recipe)
-    return Makefile(
-        {name: (needs, list(map(expand, lines))) for name, (needs, lines) in rules.items()}, frozenset(phony)
-    )
+    return {name: (needs, list(map(expand, lines))) for name, (needs, lines) in rules.items()}, phony

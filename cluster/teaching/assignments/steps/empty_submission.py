@@ -44,7 +44,8 @@ def may_pass_without_code(
         for member in members
         if not member.has_own_members
     }
-    fields = [member for member in code if member.parameters is None and _get_type(code[member]) in missing]
+    types = {member: _FIELD_TYPE.match(code[member]) for member in code if member.parameters is None}
+    fields = [member for member, found in types.items() if found and found[1] in missing]
 
     def fails_to_compile(method: Member) -> bool:
         broken = missing.union(*(field.names for field in fields if field.owner is method.owner))
@@ -55,8 +56,3 @@ def may_pass_without_code(
     if not declared or any((test.test_class, test.method) not in names for test in listed):
         return True
     return not all(any(map(fails_to_compile, outline.find_methods(*test)[:1])) for test in declared)
-
-
-def _get_type(field: str) -> str:
-    found = _FIELD_TYPE.match(field)
-    return found[1] if found else ""

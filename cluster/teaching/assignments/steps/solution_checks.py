@@ -30,10 +30,10 @@ from cluster.teaching.scoring.points.case_review import CaseReview, decode_outpu
 from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
 from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import split_errors
+from cluster.teaching.scoring.points.guesses import find_timed_driver
 from cluster.teaching.scoring.points.java_names import collect_main_classes
 from cluster.teaching.scoring.points.locales import explain_case, offer_locale
 from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
-from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.teaching.scoring.points.zeros import RAISE_LIMITS, choose_main_class
 from cluster.teaching.scoring.tasks.rounds import Rounds
 

@@ -92,7 +92,6 @@ class _Found(NamedTuple):
 def submissions_in(
     paths: Sequence[Path], apart: Collection[Path] = (), project: Path | None = None
 ) -> list[Submission]:
-    """Return the submissions of `find_submissions`."""
     return find_submissions(paths, apart, project)[0]
 
 

@@ -7,9 +7,8 @@ from collections.abc import Sequence
 import attrs
 
 from cluster.errors import JobError
-from cluster.teaching.scoring.contest.review import NEAR_LIMIT, TRUNCATED
 from cluster.teaching.scoring.contest.scoring import judge
-from cluster.teaching.scoring.contest.tasks import Tasks
+from cluster.teaching.scoring.contest.tasks import NEAR_LIMIT, TRUNCATED, Tasks
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.doubts import Doubt
 from cluster.teaching.scoring.model.settings import overrides_scoring

@@ -42,7 +42,6 @@ CALIBRATION_CPU_S = 60.0
 
 
 def submission_of(solution: JurySolution) -> Submission:
-    """Return a jury's solution as a submission."""
     files = tuple(file.as_entry(name) for name, file in solution.files.items())
     return Submission(Student(solution.name), files, is_reference=True)
 

@@ -65,7 +65,6 @@ class Validation:
     score: float | None = None
 
     def apply(self, run: CaseResult) -> CaseResult:
-        """Return a run with this decision."""
         points = {"points": self.share, "points_max": 1.0, "score": self.score}
         return replace(run, verdict=self.verdict, message=self.message, **points)
 

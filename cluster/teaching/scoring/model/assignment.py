@@ -216,7 +216,6 @@ class DataFile:
 
     @property
     def module_path(self) -> str:
-        """The file's path in its module."""
         return self.paths[-1]
 
     @property
@@ -293,7 +292,6 @@ class Assignment:
     test_jars: tuple[str, ...] = ()
 
     def select(self, *roles: Role) -> list[SourceFile]:
-        """Return the sources that have one of these roles."""
         return [source for source in self.sources if source.role in roles]
 
     @property

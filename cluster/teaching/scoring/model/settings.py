@@ -556,7 +556,6 @@ def _join_lines(text: str) -> str:
 
 
 def _convert(document: dict[str, Any]) -> tuple[Settings, list[str]]:
-    """Return the settings and their problems."""
     try:
         settings = msgspec.convert(document, Settings)
     except msgspec.ValidationError as error:

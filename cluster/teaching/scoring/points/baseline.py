@@ -110,12 +110,10 @@ def _collect_imports(assignment: Assignment, ignored: str = _IMPORT) -> set[str]
 
 
 def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
-    classes = set()
-    for name in imports:
-        if name.startswith(f"{package}."):
-            class_name, _dot, member = name.removeprefix(f"{package}.").partition(".")
-            if not (member and class_name.islower()):  # else it is a subpackage
-                classes.add(class_name)
+    parts = (
+        name.removeprefix(f"{package}.").partition(".") for name in imports if name.startswith(f"{package}.")
+    )
+    classes = {name for name, _dot, member in parts if not (member and name.islower())}  # else a subpackage
     return classes - {"GradedTest"}  # the tests get that annotation
 
 

@@ -10,23 +10,48 @@ from collections.abc import Collection, Iterator, Mapping
 
 import attrs
 
-from cluster.teaching.scoring.model.assignment import Assignment, Case
+from cluster.source.declarations import find_identifiers, has_entry_point
+from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
-from cluster.teaching.scoring.points.java_names import collect_main_classes, strip_package
+from cluster.teaching.scoring.points.java_names import collect_main_classes, get_top_level_name, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
 from cluster.teaching.scoring.points.scanners import explain_scanner
+from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
-from cluster.teaching.scoring.points.timers import find_timed_driver
 from cluster.wire.hints import SEVERAL_MAINS
 
 _DECIMAL_COMMA = re.compile(rb"[0-9],[0-9]")
 _WALL_RATIO = 1.25
 _WALL_SPARE_S = 0.2
 """A run that has a CPU to itself takes no more wall time than this multiple of its CPU time, plus this."""
+
+_CLOCK = re.compile(
+    r"""
+      \b(?:nanoTime|currentTimeMillis)\b
+    | (?:Instant|Time)\s*\.\s*now\b
+    | \b(?:Clock|InstantSource)\s*\.\s*system
+    | \bnew\s+(?:Date|Stop[wW]atch)\s*\(\s*\)
+    | \bTimeUnit\b  # each wait of `java.util.concurrent`, and `Process.waitFor`
+    | \b(?:await|park|join|tryAcquire\w*)(?:Nanos|Until)\b
+    | \b(?:wait|waitFor)\s*\(\s*[^\s)]
+    | \b(?:set(?:So|Read|Connect)Timeout|withTimeout)\b
+    """,
+    re.VERBOSE,
+)
+"""The JDK's clocks, and its methods that wait until a time has passed."""
+
+_TIMED_CALLS = {
+    "Thread": r"(?<!String\.)\b(?:join|sleep)\s*\(\s*[^\s)]",
+    "Timer": r"\bschedule(?:AtFixedRate)?\s*\(|\bnew\s+[\w.]*Timer\s*\(\s*\w+\s*,",
+    "ReferenceQueue": r"\bremove\s*\(\s*[^\s)]",
+    "Selector": r"\bselect\s*\(\s*[^\s)]",
+}
+"""Further waits, by their class. Their names are common, so they count only if a source names that class."""
 
 
 def review_failures(assignment: Assignment, grade: Grade, sources: Mapping[str, str]) -> Grade:
@@ -121,3 +146,24 @@ def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collect
 def _differs_beyond_ascii(expected: str, found: str) -> bool:
     one, other = (re.sub(r"[^\0-\x7f]+", "?", text).split() for text in (expected, found))
     return one == other and expected.split() != found.split()
+
+
+def find_timed_driver(assignment: Assignment, case: Case) -> str:
+    """Return the path of a test's driver if it reads a clock, which counts the host's load; else empty."""
+    if case.call:
+        return ""
+    started = get_top_level_name(assignment.get_main_class(case))
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
+    unchanged = [source for source in assignment.select(Role.STUDENT) if source.reason == BY_SUBMISSIONS]
+    for source in (*supplied, *unchanged):
+        if started in source.types if started else has_entry_point(source.text):
+            helpers = find_reachable(supplied, find_identifiers(source.text))
+            if any(_keeps_time(each.text) for each in (source, *helpers)):
+                return source.path
+    return ""
+
+
+def _keeps_time(text: str) -> bool:
+    code = strip_code(text)
+    calls = (_TIMED_CALLS[owner] for owner in _TIMED_CALLS.keys() & find_identifiers(text))
+    return bool(_CLOCK.search(code)) or any(re.search(call, code) for call in calls)

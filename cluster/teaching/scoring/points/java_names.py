@@ -34,7 +34,6 @@ def list_test_names(name: str) -> list[str]:
 
 
 def collect_words(texts: Iterable[str]) -> set[str]:
-    """Return the words of all these sources."""
     return {word for text in texts for word in find_words(text)}
 
 

@@ -89,10 +89,9 @@ def score_unsealed(
     if not rubric.seal or assignment.shown is None:
         return None
     jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
-    units = jobs.units
-    public_units = jobs.visible_tests or units
-    refusal = _explain_refusal(rubric, units, public_units)
-    scored, alone = (verdicts.score_units(rubric, job, refusal).tests for job in (units, public_units))
+    both = (jobs.units, jobs.visible_tests or jobs.units)
+    refusal = _explain_refusal(rubric, *both)
+    scored, alone = (verdicts.score_units(rubric, job, refusal).tests for job in both)
     tests: list[Test] = [each if each.hidden else own for each, own in zip(scored, alone, strict=True)]
     for case in verdicts.score_cases(rubric, jobs.cases):
         if case.hidden and (assignment.settings.stop or assignment.problem):

@@ -27,6 +27,7 @@ from cluster.teaching.scoring.points.overloads import match_overloads
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Item, Rubric, TestId, index_results
 
+_UNIT_DETAILS = ("expected", "actual", "trace", "stack", "stdout", "wall_s")
 _NO_DETAILS = "there are no details, because its result differs without the hidden tests"
 
 
@@ -64,19 +65,8 @@ def _score_unit(rubric: Rubric, item: Item, result: UnitResult | None, job: Prog
         share = result.invocations_passed / max(item.invocations, result.invocations or 0)
     if verdict == Verdict.ABORTED and rubric.assignment.scheme and rubric.groups:
         share = 1.0  # a command of Classroom succeeds, because its tool counts the test as skipped
-    test = _create_test(
-        item,
-        verdict,
-        share,
-        result.message,
-        expected=result.expected,
-        actual=result.actual,
-        trace=result.trace,
-        stack=result.stack,
-        stdout=result.stdout,
-        wall_s=result.wall_s,
-    )
-    return _explain_assertion(test)
+    details = {name: getattr(result, name) for name in _UNIT_DETAILS}
+    return _explain_assertion(_create_test(item, verdict, share, result.message, **details))
 
 
 def _explain_assertion(test: Test) -> Test:

@@ -27,7 +27,7 @@ from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.java_names import get_top_level_name
 from cluster.teaching.scoring.points.protection import doubt_namesakes
-from cluster.teaching.scoring.points.responses import ProgramOutcome, SubmissionResults
+from cluster.teaching.scoring.points.responses import ProgramOutcome, SubmissionResults, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, TestId
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.wire.hints import JUNIT_LACKS, NEWER_JAVA
@@ -60,7 +60,8 @@ def review_unit_tests(
     if units.doubtful:
         doubt = doubt_namesakes(rubric.policy, rubric.assignment, units.doubtful)
         return attrs.evolve(grade, doubts=(*grade.doubts, doubt))
-    if limit := find_mock_limit(rubric.assignment, _drop_own_mock_failures(rubric, units)):
+    tests = [test for test in units.unit_tests if not _is_own_mock_failure(rubric, test)]
+    if limit := find_mock_limit(rubric.assignment, msgspec.structs.replace(units, unit_tests=tuple(tests))):
         return attrs.evolve(grade, points=None, trouble=limit)
     if unexpected and not rubric.is_from_solution:
         names = abbreviate([f"{unit.test_class}.{unit.method}" for unit in unexpected])
@@ -177,20 +178,11 @@ def find_mock_limit(assignment: Assignment, result: ProgramOutcome) -> str:
     return ""
 
 
-def _drop_own_mock_failures(rubric: Rubric, result: ProgramOutcome) -> ProgramOutcome:
-    """Leave out the protected tests that can't mock a class because of the submission: they simply fail."""
-    policy = rubric.policy
-    if not policy.is_protected:
-        return result
-    if rubric.is_from_solution:
-        return msgspec.structs.replace(result, unit_tests=())  # the solution passed Mockito
-    kept = []
-    for test in result.unit_tests:
-        found = _MOCK_LIMIT.match(test.trace)
-        mocked = (found and found["type"]) or ""
-        if get_top_level_name(mocked) not in policy.simple_names:
-            kept.append(test)
-    return msgspec.structs.replace(result, unit_tests=tuple(kept))
+def _is_own_mock_failure(rubric: Rubric, test: UnitResult) -> bool:
+    """Whether a protected test that can't mock a class simply fails, because the submission is the cause."""
+    found = _MOCK_LIMIT.match(test.trace)
+    mocks_own = get_top_level_name((found and found["type"]) or "") in rubric.policy.simple_names
+    return rubric.policy.is_protected and (rubric.is_from_solution or mocks_own)  # a solution passed Mockito
 
 
 def _uses_mockito(assignment: Assignment) -> bool:

@@ -252,9 +252,9 @@ def _suggest_comparison(assignment: Assignment, test: Test) -> Iterator[Answer]:
     """Yield a more lenient comparison that accepts this wrong answer, and that the other settings allow."""
     case = _find_case(assignment, test)
     settings = assignment.settings
-    if not case or not case.expected or case.call or test.verdict != Verdict.WRONG_ANSWER:
+    if not case or not case.expected or test.verdict != Verdict.WRONG_ANSWER:
         return
-    if case.launch or settings.checker or settings.interactor:
+    if case.call or case.launch or settings.checker or settings.interactor:
         return
     output = test.stdout.encode(errors="replace")
     if not compare_content(case.expected, output, settings.comparison):  # a file is wrong

@@ -72,15 +72,15 @@ class DirectQueue(JobQueue):
         super().__init__("", kept)
         self._disclose = disclose
 
-    def _describe(self, task: Task, wanted: Sequence[int]) -> GradingProgram:
-        return GradingProgram(task.build_request(wanted), task.uploads, partial(self._disclose, task))
-
     def drain(self, remaining: int = 0) -> Steps:
         """Run all waiting programs, and those that follow from their results."""
         while self._waiting and not remaining:
             programs = [self._waiting.popleft() for _each in range(len(self._waiting))]
             guessed = (yield Work(self._take_guesses)) if self._guesses else []
-            step: Any = Run([self._describe(each.task, each.wanted) for each in (*programs, *guessed)])
+            tasks = ((each.task, each.task.build_request(each.wanted)) for each in (*programs, *guessed))
+            step: Any = Run(
+                [GradingProgram(each, task.uploads, partial(self._disclose, task)) for task, each in tasks]
+            )
             results: Sequence[ProgramOutcome | JobFailure] = yield step
             for program, result in zip(guessed, results[len(programs) :], strict=True):
                 if isinstance(result, ProgramOutcome) and not result.unfinished:

@@ -34,7 +34,6 @@ class Attachment:
 
     @classmethod
     def of(cls, content: bytes) -> Attachment:
-        """Return the attachment with this content."""
         return cls(hashlib.sha256(content).hexdigest(), detect_image_type(content), content)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from typing import NamedTuple
 
 import attrs
 from markdown_it import MarkdownIt, rules_block
@@ -31,13 +30,6 @@ _VERBATIM = frozenset({"code_inline", "code_block", "fence", FORMULA})
 _CONTEXT = "statement"
 
 
-class Document(NamedTuple):
-    """The tokens of a statement. `has_cut_table`: rows beyond `CELLS_MAX` became text."""
-
-    tokens: list[Token]
-    has_cut_table: bool
-
-
 @attrs.define
 class _Context:
     """The state of the rules during one parse."""
@@ -48,7 +40,7 @@ class _Context:
     has_cut_table: bool = False
 
 
-def parse_statement(markdown: str) -> Document:
+def parse_statement(markdown: str, warnings: list[str]) -> list[Token]:
     """Parse a statement that has no comments. An HTML block gets its tags and texts as `children`."""
     context = _Context(list_end_tags(markdown), skips_comments=False)
     tokens = MARKDOWN.parse(markdown, {_CONTEXT: context})
@@ -57,7 +49,9 @@ def parse_statement(markdown: str) -> Document:
             (inline,) = _HTML.parseInline(token.content, {_CONTEXT: context})
             token.type = "inline"
             token.children = inline.children
-    return Document(tokens, context.has_cut_table)
+    if context.has_cut_table:
+        warnings.append(f"The statement's tables have more than {CELLS_MAX} cells: further rows stay text")
+    return tokens
 
 
 def remove_comments(markdown: str, warnings: list[str]) -> str:

@@ -17,7 +17,6 @@ from cluster.limits import MIB
 from cluster.teaching.scoring.statement.attachments import Attachment, parse_local_path
 from cluster.teaching.scoring.statement.formulas import DISPLAY, FORMULA
 from cluster.teaching.scoring.statement.parser import (
-    CELLS_MAX,
     MARKDOWN,
     TAG,
     parse_statement,
@@ -73,12 +72,10 @@ class Rendering(NamedTuple):
 def render_statement(markdown: str, attachments: Mapping[str, Attachment]) -> Rendering:
     """Render a statement, given its public files by their paths. Too long links raise `ConfigError`."""
     warnings: list[str] = []
-    tokens, has_cut_table = parse_statement(remove_comments(markdown, warnings))
+    tokens = parse_statement(remove_comments(markdown, warnings), warnings)
     inline = (each for token in tokens for each in token.children or ())
     if sum(len(str(value)) for each in inline for value in each.attrs.values()) > LINKS_MAX:
         raise ConfigError(f"the statement's links have more than {LINKS_MAX} characters: shorten them")
-    if has_cut_table:
-        warnings.append(f"The statement's tables have more than {CELLS_MAX} cells: further rows stay text")
     converter = _Converter(attachments)
     html = _RENDERER.render([converter.convert_block(each) for each in tokens], MARKDOWN.options, {})
     warnings += converter.list_warnings()
@@ -121,9 +118,7 @@ class _Converter:
         if token.type == "image":
             description = _RENDERER.renderInlineAsText(token.children, MARKDOWN.options, {})
             attributes.pop("alt", None)  # Markdown can't tell a forgotten description from a decoration
-            return _wrap(
-                self._format_image({**attributes, "alt": description} if description else attributes)
-            )
+            return _wrap(self._format_image(attributes | ({"alt": description} if description else {})))
         if token.type == FORMULA and self._open & {"code", "pre", "kbd"}:
             return _wrap(escape(token.info))
         if token.type == FORMULA:

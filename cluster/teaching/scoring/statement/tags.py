@@ -109,9 +109,8 @@ def match_tag(text: str, start: int, end: int, closed: Collection[str]) -> Tag |
         return None
     slash, written, listed = found.group(1, 2, 3)
     name = _REPLACED.get(written.lower(), written.lower())
-    if written.lower() not in _NAMES and written.lower() not in _REPLACED:
-        return None
-    if not (listed or written in closed or written in _WITHOUT_END_TAG):
+    is_allowed = written.lower() in _NAMES or written.lower() in _REPLACED
+    if not (is_allowed and (listed or written in closed or written in _WITHOUT_END_TAG)):
         return None
     attributes = {
         (key or flag).lower(): unescape(value.strip("\"'")) for key, value, flag in _ATTRIBUTE.findall(listed)

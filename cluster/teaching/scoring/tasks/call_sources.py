@@ -75,7 +75,8 @@ class CallSource:
     """
 
     def __init__(self, number: int, call: Call, classes: Sequence[str]) -> None:
-        package = _choose_package(classes)
+        # The first class's package, or the unnamed one if a class is there: it cannot be imported.
+        package = get_package(classes[0]) if classes and all(map(get_package, classes)) else ""
         simple_name = f"GradedCall{number}"
         qualified_name = f"{package}.{simple_name}" if package else simple_name
         statements, expression = split_call(call.text)
@@ -95,12 +96,6 @@ class CallSource:
             + f"public static {result_type} evaluate() throws java.lang.Throwable {{\n{body}\n}}\n}}\n"
         )
         self.dispatch = f"if (number == {number}) {{ {dispatch} }}"
-
-
-def _choose_package(classes: Sequence[str]) -> str:
-    """Return the first class's package, or the unnamed one if a class is there: it cannot be imported."""
-    packages = [get_package(name) for name in classes]
-    return packages[0] if packages and all(packages) else ""
 
 
 def _list_imports(classes: Sequence[str]) -> list[str]:

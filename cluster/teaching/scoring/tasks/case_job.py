@@ -84,7 +84,6 @@ class Program:
 
     @cached_property
     def index(self) -> SourceIndex[str]:
-        """Its sources by their classes."""
         return SourceIndex(self.sources, any_package=True)
 
 
@@ -125,7 +124,6 @@ class CaseJob:
                 self._main_class = classes[0] if classes else self._named_class
 
     def create_task(self) -> Task:
-        """Return the task of all tests."""
         return attrs.evolve(self._build(range(len(self._tests)), omitted=()), run=self._run)
 
     def _resolve_classes(self, number: int, names: Iterable[str]) -> list[str]:

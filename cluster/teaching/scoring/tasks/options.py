@@ -47,7 +47,6 @@ def choose_display(settings: Settings) -> Display | UnsetType:
 
 
 def choose_java(environment: Environment) -> JavaAsked:
-    """Return `java` of a request."""
     fields = list_given(replace(environment.java, locale=""))
     return JavaAsked(**fields, properties=environment.java.locale_properties or UNSET)
 

@@ -104,16 +104,14 @@ class Requests:
         self._policy = protection.Policy()
         self._visible: VisiblePart | None = None
         self._starter = StarterCode(assignment)
-        provided = assignment.select(Role.PROVIDED)
-        self._provided = {source.name: source.text for source in provided}
+        self._provided = {source.name: source.text for source in assignment.select(Role.PROVIDED)}
         self._locked_fingerprints = _fingerprint_classes(assignment.locked)
         self._fallback_fingerprints = _fingerprint_classes(assignment.select(Role.FALLBACK))
         self._unit_tests = {**_supply_graded_test(assignment), **assignment.tests}
         helpers = select_helpers(assignment)
         self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
-        self._test_classes = assignment.list_types(Role.TEST)
-        for helper in set(helpers).intersection(assignment.locked):
-            self._test_classes.update(helper.types)
+        locked_helpers = set(helpers).intersection(assignment.locked)
+        self._test_classes = assignment.list_types(Role.TEST).union(*(each.types for each in locked_helpers))
         self._test_words = find_test_words(assignment)
         self._uploads: Uploads = {}
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
@@ -184,10 +182,9 @@ class Requests:
         cases = list(self._build_case_tasks(files, supplied, uploads))
 
         notes = list(self._describe_own_files(own, runners))
-        if jdk_stubs:
-            notes.append(f"{abbreviate([*jdk_stubs])} is missing, and the JDK's class does not count")
-        if jar_stubs:
-            notes.append(f"{abbreviate([*jar_stubs])} is missing, and the jar's class does not count")
+        for owner, stubs in (("JDK", jdk_stubs), ("jar", jar_stubs)):
+            if stubs:
+                notes.append(f"{abbreviate([*stubs])} is missing, and the {owner}'s class does not count")
         if jars := [path for path in contents.jars if self._is_students_jar(basename(path))]:
             notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
         return SubmissionTasks(unit_tests, visible_tests, cases, tuple(notes))
@@ -351,10 +348,9 @@ class Requests:
         task = self._assemble_unit_task(program, tests, uploads)
         # Students see the rules' findings, so these must not come from a job with hidden tests.
         has_hidden_tests = self._visible is not None and kind is TaskKind.ALL_UNIT_TESTS
-        with_runners = None
         if runners and self._common.uses is not UNSET and not has_hidden_tests:
-            with_runners = self._assemble_unit_task(files, tests, uploads)
-        return attrs.evolve(task, kind=kind, with_runners=with_runners)
+            task = attrs.evolve(task, with_runners=self._assemble_unit_task(files, tests, uploads))
+        return attrs.evolve(task, kind=kind)
 
     def _assemble_unit_task(
         self, files: dict[str, Content], tests: dict[str, Content], uploads: Uploads
@@ -380,7 +376,7 @@ class Requests:
     def _build_case_tasks(
         self, own: dict[str, Content], supplied: dict[str, Content], uploads: Uploads
     ) -> Iterator[Task]:
-        """Yield the input/output tests without the secret files, each with the task that has them."""
+        """Return the input/output tests without the secret files, each with the task that has them."""
         supplied = omit_files(supplied, self._unit_helpers | self._secret_paths)
         withheld = self._visible.withheld if self._visible else frozenset()
         hidden = [file for file in self._assignment.data if file.is_hidden]
@@ -390,11 +386,9 @@ class Requests:
             supplied = omit_files(supplied, withheld)
         tasks = self._cases.build(own, public, uploads)
         if public.keys() == supplied.keys():
-            yield from tasks
-            return
-        complete_tasks = self._cases.build(own, supplied, uploads)
-        for task, complete in zip(tasks, complete_tasks, strict=True):
-            yield attrs.evolve(task, complete=complete)
+            return tasks
+        pairs = zip(tasks, self._cases.build(own, supplied, uploads), strict=True)
+        return (attrs.evolve(task, complete=complete) for task, complete in pairs)
 
     def _build_unit_options(self) -> RunRequest:
         options = add_unit_options(self._common, self._environment)

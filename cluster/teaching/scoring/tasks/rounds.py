@@ -49,7 +49,6 @@ def require_runs(rounds: Rounds[T], subject: str) -> Rounds[T]:
 
 
 def run_task(task: Task) -> Rounds[ProgramOutcome]:
-    """Run one task, and return its result."""
     if task.run:
         return (yield from task.run())
     (result,) = yield [task]

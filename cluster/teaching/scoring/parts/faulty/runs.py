@@ -79,7 +79,6 @@ class CompileError(NamedTuple):
 
 
 def list_errors(result: ProgramOutcome) -> list[CompileError]:
-    """Return the compile errors of a result."""
     matches = (_ERROR.match(text) for _file, text in split_messages(result.compiler_text))
     return [CompileError(found[1], int(found[2]), found[3]) for found in matches if found]
 

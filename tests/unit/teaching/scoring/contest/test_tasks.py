@@ -10,7 +10,7 @@ import pytest
 from cluster.api.uploads import PART_BYTES
 from cluster.source.java_text import find_main_classes
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.scoring.contest.review import NEAR_LIMIT, Review
+from cluster.teaching.scoring.contest.tasks import NEAR_LIMIT, Review
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents

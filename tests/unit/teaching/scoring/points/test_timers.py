@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.teaching.scoring.points.timers import find_timed_driver
+from cluster.teaching.scoring.points.guesses import find_timed_driver
 from tests.support.fake_solution import prepare
 
 DRIVER = "class Demo { public static void main(String[] a) { %s } }"
