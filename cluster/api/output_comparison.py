@@ -104,7 +104,7 @@ def _in_lines(
         elif got is None:
             return f"line {number}: expected {shown(wanted)}, got nothing more"
         elif fold(counting(wanted)) != fold(counting(got)):
-            return f"line {number}: {_both(counting(wanted), counting(got))}"
+            return f"line {number}: {describe_mismatch(counting(wanted), counting(got))}"
     return ""
 
 
@@ -119,7 +119,7 @@ def find_token_difference(expected: bytes, output: bytes, tolerant: Callable[[by
                 return NO_OUTPUT
             return f"{_place(expected, wanted.start())}: expected {shown(wanted[0])}, got nothing more"
         if wanted[0] != got[0] and not tolerant(wanted[0], got[0]):
-            return f"{_place(output, got.start())}: {_both(wanted[0], got[0])}"
+            return f"{_place(output, got.start())}: {describe_mismatch(wanted[0], got[0])}"
     return ""
 
 
@@ -151,12 +151,8 @@ def describe_mismatch(wanted: bytes | None, got: bytes | None) -> str:
     """Return two different tokens or lines in words; None stands for the end of a text."""
     if wanted is None or got is None:
         expected, found = ("nothing more" if text is None else shown(text) for text in (wanted, got))
-        return f"expected {expected}, got {found}"
-    return _both(wanted, got)
-
-
-def _both(wanted: bytes, got: bytes) -> str:
-    expected, found = apart(wanted, got)
+    else:
+        expected, found = apart(wanted, got)
     return f"expected {expected}, got {found}"
 
 

@@ -47,14 +47,11 @@ def apart(one: bytes, other: bytes) -> tuple[str, str]:
     Spaces are named if the texts differ in white space alone, and all characters beyond ASCII if they would
     look the same, as `é` does that consists of two characters.
     """
-    if one.translate(None, _WHITE) == other.translate(None, _WHITE):
-        spaces = True
-        at = alike(one, other)
-    else:
+    spaces = one.translate(None, _WHITE) == other.translate(None, _WHITE)
+    if not spaces:
         one = _line(one)
         other = _line(other)
-        spaces = False
-        at = alike(one, other)
+    at = alike(one, other)
     parts = [_part(text, at) for text in (one, other)]
     normal = {unicodedata.normalize("NFKC", part).translate(_LOOK) for part in parts}
     found = [_named(part, spaces=spaces, foreign=len(normal) == 1 and not spaces) for part in parts]

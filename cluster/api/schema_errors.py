@@ -207,7 +207,6 @@ def classify_validation_error(error: msgspec.ValidationError) -> str:
 
 
 def _files(body: bytes, part: str) -> dict[str, msgspec.Raw]:
-    """Return the files of a request, or of one of its parts."""
     try:
         found = msgspec.json.decode(body, type=_Files)
         return msgspec.json.decode(getattr(found, part), type=_Files).files if part else found.files

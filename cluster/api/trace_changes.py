@@ -232,9 +232,8 @@ def _find_names(state: TraceState, wanted: set[int], ignored: Collection[str] = 
         for name, value in frame.variables.items()
     ]
     for number, known in names.items():
-        known += [path for name, path, value in outer if value == number and name not in {*known, *ignored}][
-            :1
-        ]
+        others = [path for name, path, value in outer if value == number and name not in {*known, *ignored}]
+        known += others[:1]
     roots = {path: value for _name, path, value in reversed(outer)}
     for number, path in _walk(state, dict(reversed(roots.items())), wanted - names.keys(), ignored):
         names.setdefault(number, [path])

@@ -49,7 +49,7 @@ COMPARISONS = ("workloads", *OTHER_NAMES, "java", "jdks", "jars", "assist", "cal
 SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam")
 
 
-@click.command()
+@click.command(context_settings={"show_default": True})
 @click.option(
     "--part",
     "parts",
@@ -70,7 +70,6 @@ SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam
     "--programs",
     type=click.IntRange(1, 10_000),
     default=100,
-    show_default=True,
     help="Number of different programs in each measurement; part workloads scales it for each workload.",
 )
 @click.option(
@@ -85,14 +84,12 @@ SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam
     "--waiting",
     type=click.IntRange(1, 4000),
     default=200,
-    show_default=True,
     help="Part dialogues: number of programs that wait for input.",
 )
 @click.option(
     "--kills",
     type=click.IntRange(0, 1000),
     default=20,
-    show_default=True,
     help="Parts survival and failover: number of leaders to kill.",
 )
 @click.option(
@@ -102,13 +99,7 @@ SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam
     multiple=True,
     help="Part failover: only these kinds of loss.  [default: all]",
 )
-@click.option(
-    "--peers",
-    type=click.IntRange(3, PEERS_MAX),
-    default=5,
-    show_default=True,
-    help="Part failover: number of peers.",
-)
+@click.option("--peers", type=click.IntRange(3, PEERS_MAX), default=5, help="Part failover: number of peers.")
 @click.option(
     "--minutes",
     type=click.FloatRange(0.1, 24 * 60),
@@ -119,7 +110,6 @@ SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam
     "--workers",
     type=click.IntRange(growth.FOLLOWERS, growth.WORKERS_MAX),
     default=growth.WORKERS,
-    show_default=True,
     help="Part growth: largest number of workers.",
 )
 @click.option(
@@ -139,7 +129,7 @@ SCENARIOS = ("survival", "failover", "starvation", "saturation", "growth", "exam
     "[default: the cluster's]",
 )
 @gateway_option
-@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=18000, show_default=True)
+@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=18000)
 @click.option(
     "--output",
     type=click.Path(path_type=Path, file_okay=False),
@@ -235,18 +225,15 @@ def _store_failover(output: Path, recovered: failover.Report) -> failover.Report
     return recovered
 
 
-@click.command(name="soak")
-@click.option("--jobs", type=click.IntRange(1, 10_000_000), default=10_000, show_default=True)
+@click.command(name="soak", context_settings={"show_default": True})
+@click.option("--jobs", type=click.IntRange(1, 10_000_000), default=10_000)
 @click.option(
     "--every",
     type=click.IntRange(1, 1_000_000),
     default=500,
-    show_default=True,
     help="Number of jobs between two checks.",
 )
-@click.option(
-    "--seed", type=click.IntRange(0), default=1, show_default=True, help="Seed for the order of jobs."
-)
+@click.option("--seed", type=click.IntRange(0), default=1, help="Seed for the order of jobs.")
 @click.pass_context
 def soak_(ctx: click.Context, jobs: int, every: int, seed: int) -> None:
     """Run thousands of jobs, and check that the node does not grow.

@@ -29,41 +29,32 @@ log = partial(click.echo, err=True)
 EXIT_VIOLATION = 1
 
 
-@click.command()
-@click.option("--minutes", type=click.FloatRange(0.1, 24 * 60), default=DEFAULT.minutes, show_default=True)
-@click.option(
-    "--seed",
-    type=click.IntRange(0),
-    default=DEFAULT.seed,
-    show_default=True,
-    help="Seed for the schedule of faults.",
-)
+@click.command(context_settings={"show_default": True})
+@click.option("--minutes", type=click.FloatRange(0.1, 24 * 60), default=DEFAULT.minutes)
+@click.option("--seed", type=click.IntRange(0), default=DEFAULT.seed, help="Seed for the schedule of faults.")
 @click.option(
     "--faults",
     "selections",
     type=click.Choice(list(SELECTIONS)),
     multiple=True,
     default=DEFAULT.selections,
-    show_default=True,
     help="Kinds of faults; repeat the option to mix them. outages: nodes are killed, paused or cut off. "
     "partial: all of the remaining choices, which are faults of running nodes. A full disk and a broken link "
     "need root.",
 )
-@click.option("--peers", type=click.IntRange(3, 15), default=DEFAULT.peers, show_default=True)
-@click.option("--gateways", type=click.IntRange(1, 5), default=DEFAULT.gateways, show_default=True)
-@click.option("--clients", type=click.IntRange(1, 200), default=DEFAULT.clients, show_default=True)
+@click.option("--peers", type=click.IntRange(3, 15), default=DEFAULT.peers)
+@click.option("--gateways", type=click.IntRange(1, 5), default=DEFAULT.gateways)
+@click.option("--clients", type=click.IntRange(1, 200), default=DEFAULT.clients)
 @click.option(
     "--rate",
     type=click.FloatRange(0.1, 1000),
     default=DEFAULT.rate,
-    show_default=True,
     help="Requests per second whose clients wait for the response.",
 )
 @click.option(
     "--jobs",
     type=click.FloatRange(0, 1000),
     default=DEFAULT.jobs,
-    show_default=True,
     help="Jobs per second that clients send to `/v1/jobs`; they fetch the results later.",
 )
 @click.option(
@@ -79,13 +70,10 @@ EXIT_VIOLATION = 1
     "drill also restarts the database.",
 )
 @click.option("--start-database", metavar="COMMAND", help="Command that starts that database, and returns.")
-@click.option(
-    "--base-port", type=click.IntRange(1024, MAX_PORT), default=DEFAULT.base_port, show_default=True
-)
+@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=DEFAULT.base_port)
 @click.option(
     "--cuts/--no-cuts",
     default=DEFAULT.cuts,
-    show_default=True,
     help="Also cut the network between nodes, which run in network namespaces. This needs root; "
     "without it, the summary says that there were no cuts.",
 )
@@ -159,17 +147,16 @@ def _keep_logs(cluster: Path, place: Path) -> None:
             shutil.copy(logs.parent / "output.log", place / logs.parent.name)
 
 
-@click.command()
+@click.command(context_settings={"show_default": True})
 @click.option(
     "--workers",
     type=click.IntRange(1, 200),
     multiple=True,
     default=(1, 10, 100),
-    show_default=True,
     help="Number of simulated workers. Repeat the option to measure several numbers.",
 )
-@click.option("--seconds", type=click.FloatRange(1, 600), default=10.0, show_default=True)
-@click.option("--base-port", type=click.IntRange(1024, 65000), default=17000, show_default=True)
+@click.option("--seconds", type=click.FloatRange(1, 600), default=10.0)
+@click.option("--base-port", type=click.IntRange(1024, 65000), default=17000)
 @click.option("--http", is_flag=True, help="Send the jobs over HTTP, not from the gateway itself.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def capacity(workers: tuple[int, ...], seconds: float, base_port: int, *, http: bool, as_json: bool) -> None:
@@ -187,22 +174,15 @@ def capacity(workers: tuple[int, ...], seconds: float, base_port: int, *, http: 
         click.echo(format_json(figures))
 
 
-@click.command()
+@click.command(context_settings={"show_default": True})
 @click.option(
     "--factor",
     type=click.FloatRange(1.5, 100),
     default=10.0,
-    show_default=True,
     help="Load, as a multiple of the cluster's capacity.",
 )
-@click.option(
-    "--seconds",
-    type=click.FloatRange(5, 3600),
-    default=60.0,
-    show_default=True,
-    help="Duration of the overload.",
-)
-@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=20000, show_default=True)
+@click.option("--seconds", type=click.FloatRange(5, 3600), default=60.0, help="Duration of the overload.")
+@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=20000)
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 @click.pass_context
 def pressure(ctx: click.Context, factor: float, seconds: float, base_port: int, *, as_json: bool) -> None:

@@ -19,8 +19,8 @@ from cluster.client.cli_requests import send_to
 from cluster.client.encoding import build_headers
 from cluster.client.jars import LocalJar, hash_jars
 from cluster.errors import JobError
+from cluster.gateway.mcp.answers import ProjectAnswer, format_project_result
 from cluster.gateway.mcp.arguments import TestProject
-from cluster.gateway.mcp.project_results import ProjectAnswer, format_project_result
 from cluster.limits import MIB
 from cluster.projects.boundary import is_inside
 

@@ -41,19 +41,14 @@ class NodeView:
 
     Role and addresses of a configured member come from the configuration, whatever the member itself reports.
 
+    Attributes that it reports about itself are described in `routes.cluster_info.NodeInfo`.
+
     Attributes:
         configured: the node is a member in this node's own configuration, not known through gossip alone.
         state: the state that the node last reported (G5); None when nothing was heard, or when it reported
             that it leads and this node does not follow it. `LEFT` once a node that was stopping is silent.
         status: this node's own verdict on whether the node is alive, by its own clock.
         host, udp, tcp, http: the address and ports where the node listens; 0 for a port it does not have.
-        boot: the number of the node's current boot; 0 when unknown.
-        heartbeat_age_s: seconds since this node last saw the heartbeat rise; None when it never did.
-        slots, running, queued: capacity, busy slots, and waiting jobs (at a leader).
-        waiting: interactive programs that hold no slot (D6).
-        sandbox: the sandbox level that the node's probe found.
-        epoch: the epoch in which the node says that it follows or leads; 0 when none.
-        draining: the node takes no new work (W10).
         jdks: versions of its JDKs, `java`, its own default, first; libraries: their names.
         trouble: what the host lacks to run programs, as the node reports it, or, after `PREPARING`, how far
             the node's start is; empty when nothing.

@@ -126,7 +126,7 @@ def problem_of(error: ClusterError) -> HttpProblem:
     return HttpProblem(status, "internal error: this node's log shows the details" if hidden else str(error))
 
 
-def problem_reply(problem: HttpProblem, plain: bool) -> Reply:
+def problem_reply(problem: HttpProblem, plain: bool = False) -> Reply:
     """Encode an error: if `plain`, as a line of text for `/compileandrun`, else as problem JSON."""
     if plain:
         return Reply(problem.status, f"{problem.detail}\n".encode(), TEXT, problem.headers)

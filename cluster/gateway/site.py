@@ -180,7 +180,7 @@ class GatewaySite(NodeSite):
         if refusal or self._gateway.access.has_tenants or self._gateway.settings.takes_remote_tokens:
             return refusal
         peer, local = (getattr(end, "host", "") for end in (request.getClientAddress(), request.getHost()))
-        return None if is_from_this_host(peer, local) else problem_reply(OWNER_NEEDS_HTTPS, plain=False)
+        return None if is_from_this_host(peer, local) else problem_reply(OWNER_NEEDS_HTTPS)
 
     def has_credential(self, request: Request) -> bool:
         return self._gateway.access.name_of(bearer(request.getHeader)) is not None

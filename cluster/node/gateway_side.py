@@ -69,31 +69,23 @@ class GatewaySide:
             feed=feed_core,
             has_spare_capacity=has_spare_capacity,
         )
-        self._jobs = self._context.jobs
-        self._jobs.use_scanner(scan_program)
+        self.jobs = self._context.jobs
+        self.jobs.use_scanner(scan_program)
         own_cores = count_cpus()
-        self._jobs.requests.cores = SlotCount(lambda: count_cores(node.view(), own_cores), reactor)
+        self.jobs.requests.cores = SlotCount(lambda: count_cores(node.view(), own_cores), reactor)
         extensions = select_extensions(config.gateway, reactor)
         self.resource = gateway_resource(self._context, extensions)
 
     def start_jobs(self) -> None:
         """Begin to submit asynchronous jobs to the core."""
         if self._config.gateway.jobs_store_file:
-            self._jobs.leader.start(lambda: self._node.view().reaches_leader)
-        self._jobs.start()
-
-    def stop_jobs(self) -> None:
-        """Submit no further asynchronous job to the core."""
-        self._jobs.stop()
-
-    def drain_mcp_calls(self, timeout_s: float) -> Deferred[None]:
-        """Wait until the MCP calls in flight have their responses, at most for `timeout_s`."""
-        return self.resource.site.drain(timeout_s)
+            self.jobs.leader.start(lambda: self._node.view().reaches_leader)
+        self.jobs.start()
 
     def finish_responses(self) -> Deferred[None]:
         """Respond to all long polls, and wait for the responses that a thread still encodes."""
-        self._jobs.long_polls.end()
-        return self._jobs.offloader.wait_until_idle()
+        self.jobs.long_polls.end()
+        return self.jobs.offloader.wait_until_idle()
 
     def read_store_status(self) -> JobStoreStatus | None:
         return self._context.store_status()
@@ -102,7 +94,7 @@ class GatewaySide:
         """Yield the metrics of tokens, callbacks, asynchronous jobs, extensions and the job store."""
         yield from access_readings(len(self._access), self._access.counters)
         yield from callback_readings(self._context.callbacks.results)
-        yield from job_readings(*attrs.astuple(self._jobs.store.totals()))
+        yield from job_readings(*attrs.astuple(self.jobs.store.totals()))
         for extension in self.resource.site.extensions:
             yield from extension.read_metrics()
         if (status := self.read_store_status()) is not None:

@@ -534,7 +534,7 @@ class Node:
         if self._gateway is not None and self._http is not None:
             await self._http.stop_listening()
             await self._http.site.table.leave()
-            self._gateway.stop_jobs()
+            self._gateway.jobs.stop()
         await self._drain()
         if self._gateway is not None:
             await self._gateway.finish_responses()
@@ -548,7 +548,7 @@ class Node:
         self._feed(StopRequested(self._should_drain))
         timeout_s = self._config.work.drain_s + DRAIN_GRACE_S
         timeout = self._reactor.callLater(timeout_s, self._on_core_stopped)
-        calls_ended = succeed(None) if self._gateway is None else self._gateway.drain_mcp_calls(timeout_s)
+        calls_ended = succeed(None) if self._gateway is None else self._gateway.resource.site.drain(timeout_s)
         await self._core_stopped
         if timeout.active():
             timeout.cancel()

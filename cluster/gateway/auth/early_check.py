@@ -45,7 +45,7 @@ class GuardedRoute:
     is_own_client: Callable[[Header], bool] = lambda _header: True
 
 
-_OUR_FORMAT = GuardedRoute("", bearer, lambda problem: problem_reply(problem, plain=False))
+_OUR_FORMAT = GuardedRoute("", bearer, problem_reply)
 
 OUR_OWN = (
     GuardedRoute("/compileandrun", bearer, lambda problem: problem_reply(problem, plain=True)),

@@ -165,6 +165,8 @@ class Jobs:
             finish=self._finish,
             leader=self.leader,
         )
+        self.wake = self._dispatcher.wake
+        self.ahead_max = self._dispatcher.ahead_max
         self.on_end: list[Callable[[StoredJob], None]] = []
         """Called with each stored job that has ended, also if it was accepted before a restart."""
         self.services: list[Service] = []
@@ -312,14 +314,6 @@ class Jobs:
             callback=request.callback,
             callback_method=request.callback_method,
         )
-
-    def ahead_max(self) -> float:
-        """Return how many jobs may wait before a new one."""
-        return self._dispatcher.ahead_max()
-
-    def wake(self) -> None:
-        """Run the jobs that were added to the store, if there is capacity."""
-        self._dispatcher.wake()
 
     def pending(self) -> list[str]:
         """Return the stored jobs that are in use here and have no result yet."""

@@ -101,11 +101,6 @@ class EventLog:
             self._entries = [each for each in self._entries if not isinstance(each.happening, LiveResults)]
             self._add((*self.output.finish(outcome), None))
 
-    def close(self) -> None:
-        """End all streams: the job is forgotten, and nothing more can be reported about it."""
-        for reader in tuple(self._readers):
-            reader.finish()
-
     def after(self, number: int) -> _Entry | None:
         """The first entry with a higher number; who knows no earlier events needs no `restarted` of them."""
         if number <= QUEUED_ID and self._first:
@@ -143,7 +138,7 @@ class EventStream:
     """One reader of a log: events are written while its client reads, and none while it does not.
 
     Attributes:
-        done: fires once the last event is written, or the job forgotten; cancel it when the client is gone.
+        done: fires once the last event is written; cancel it when the client is gone.
     """
 
     def __init__(

@@ -12,9 +12,8 @@ from cluster.api.schemas import ProgramResult, RunResult, Runtimes, UnitTestResu
 from cluster.gateway.mcp import advice
 from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer, TestAnswer
 from cluster.gateway.mcp.long_texts import COMPILER_MAX, MESSAGE_MAX, collapse_jdk_frames, truncate_middle
-from cluster.gateway.mcp.returned_files import format_files
+from cluster.gateway.mcp.returned_files import format_files, format_windows
 from cluster.gateway.mcp.stack_traces import find_location, list_causes
-from cluster.gateway.mcp.windows import format_windows
 from cluster.limits import MIB
 from cluster.wire.hints import OTHER_MAIN
 from cluster.wire.jobs import IGNORED_TEST_CODE, TestVerdict, Verdict

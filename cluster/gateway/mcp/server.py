@@ -28,16 +28,15 @@ from cluster.api.display_choice import choose_display, set_display
 from cluster.api.requests import encode_base64
 from cluster.api.schemas import SHA256, DataAsked, ProgramResult, RunRequest, Runtimes, TraceAsked
 from cluster.errors import ClusterError, JobError, RemoteProtocolError, Unavailable
-from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer
+from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer, ProjectAnswer
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, TestProject, plain, read
-from cluster.gateway.mcp.project_results import ProjectAnswer
 from cluster.gateway.mcp.results import (
     format_compile_result,
     format_environment,
     format_junit_result,
     format_run_result,
 )
-from cluster.gateway.mcp.returned_files import select_images
+from cluster.gateway.mcp.returned_files import select_images, select_pictures
 from cluster.gateway.mcp.selection import drop_unselected
 from cluster.gateway.mcp.tools import (
     ENVIRONMENT,
@@ -49,7 +48,6 @@ from cluster.gateway.mcp.tools import (
     schema_of,
 )
 from cluster.gateway.mcp.traces import format_trace
-from cluster.gateway.mcp.windows import select_pictures
 from cluster.version import __version__
 from cluster.wire.hints import OTHER_MAIN
 

@@ -9,9 +9,8 @@ import attrs
 import msgspec
 
 from cluster.api.schemas import Asked
-from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer
+from cluster.gateway.mcp.answers import Answer, Environment, JUnitAnswer, ProjectAnswer
 from cluster.gateway.mcp.arguments import RunJava, RunJUnit, TestProject
-from cluster.gateway.mcp.project_results import ProjectAnswer
 
 INSTRUCTIONS = (
     "Compiles and runs Java in a sandbox without network. Run what you wrote before you present it: "

@@ -204,11 +204,11 @@ class NodeSite:
         if not text.startswith("//") and self.klein.url_map.bind("node").allowed_methods(text):
             large = f"this path ignores bodies: at most {IGNORED_BODY_BYTES} bytes are allowed"
             problem = HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, large)
-        return problem_reply(problem, plain=False)
+        return problem_reply(problem)
 
     def admit(self, _request: Request, _path: str) -> Reply | None:
         """Return the refusal of a request to a route that needs a token: here of every request."""
-        return problem_reply(HttpProblem(HTTPStatus.FORBIDDEN, "ask a gateway"), plain=False)
+        return problem_reply(HttpProblem(HTTPStatus.FORBIDDEN, "ask a gateway"))
 
     def has_credential(self, request: Request) -> bool:
         """Whether logs and metrics may name jobs and tenants: here only to a gateway that forwards them."""
@@ -325,7 +325,7 @@ class NodeSite:
         if isinstance(error, MethodNotAllowed):
             return self._wrong_method(request, path, error)
         if isinstance(error, NotFound):
-            return self._refuse(request, path, problem_reply(self.explain_unknown(path), plain=False))
+            return self._refuse(request, path, problem_reply(self.explain_unknown(path)))
         if isinstance(error, HTTPException):
             problem = HttpProblem(error.code or HTTPStatus.BAD_REQUEST, error.description or "bad request")
         else:

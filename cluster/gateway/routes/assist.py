@@ -101,12 +101,7 @@ class AssistRoutes:
 
     def guarded_routes(self) -> Iterable[GuardedRoute]:
         """Return the paths whose token and rate are checked before the body is read."""
-        return (
-            GuardedRoute(
-                each.path, bearer, lambda problem: problem_reply(problem, plain=False), Access.spend_query
-            )
-            for each in self.routes()
-        )
+        return (GuardedRoute(each.path, bearer, problem_reply, Access.spend_query) for each in self.routes())
 
     @route("POST", DIAGNOSTICS, "getDiagnostics", FOUND_DIAGNOSTICS, DiagnosticsRequest, **_QUERY)
     async def diagnostics(self, request: Request) -> Reply:

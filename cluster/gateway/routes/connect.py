@@ -83,13 +83,11 @@ class ConnectRoute:
             try:
                 await self._send_response(session, await self._run(request, session))
             except _Cancelled:
-                problem = problem_document(
-                    HttpProblem(HTTPStatus.SERVICE_UNAVAILABLE, "cancelled by the client")
-                )
+                problem = problem_document(problem_of(Unavailable("cancelled by the client")))
                 await _send_error(session, msgspec.structs.replace(problem, verdict=Verdict.CANCELLED.value))
             except (HttpProblem, Unavailable) as error:
                 refusal = problem_of(error)
-                self._unavailable_log.record(api.CONNECT, problem_reply(refusal, plain=False))
+                self._unavailable_log.record(api.CONNECT, problem_reply(refusal))
                 await _send_error(session, problem_document(refusal), refusal.headers.get("Retry-After"))
 
     async def _run(self, request: Request, session: SocketSession) -> JobResponse:

@@ -28,11 +28,11 @@ from cluster.api.schemas import (
     Status,
 )
 from cluster.config.tokens import OWNER
-from cluster.errors import ClusterError, Unavailable
+from cluster.errors import ClusterError
 from cluster.gateway.auth.tokens import show_tenant
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.jobs.batches import JobBatches
-from cluster.gateway.jobs.jobs import KeyConflict, Unsupported
+from cluster.gateway.jobs.jobs import Unsupported
 from cluster.gateway.parsing.json_body import split_batch
 from cluster.gateway.parsing.request_parser import RequestParser
 from cluster.gateway.problems import BadRequest, Reply, line_reply, problem_document, problem_of
@@ -88,8 +88,7 @@ class ManyJobRoutes:
     async def send(self, request: Request, body: bytes) -> Reply:
         """Accept the programs of a list; each has a response of its own, in the same order."""
         if request.getHeader("Idempotency-Key") is not None:
-            text = "Idempotency-Key: give each program of the list its own `idempotency_key`"
-            raise BadRequest(text)
+            raise BadRequest("Idempotency-Key: give each program of the list its own `idempotency_key`")
         programs = await self._context.offload(request, len(body), lambda: _programs(body))
         responses: list[BatchAnswer | None] = []
         new: list[NewJob] = []
@@ -99,9 +98,9 @@ class ManyJobRoutes:
                 responses.append(None)
             except (ClusterError, Unsupported) as error:
                 responses.append(_refused(error))
-        accepted = iter(await self._many.send(new))
-        every = [response or _batch_entry(next(accepted)) for response in responses]
-        return line_reply(every, HTTPStatus.ACCEPTED)
+        results = await self._many.send(new)
+        added = (BatchAnswer(job=one.id) if isinstance(one, JobRecord) else _refused(one) for one in results)
+        return line_reply([response or next(added) for response in responses], HTTPStatus.ACCEPTED)
 
     async def _new_job(self, request: Request, program: msgspec.Raw, number: int) -> NewJob:
         if number:  # the first was counted with the request
@@ -136,11 +135,14 @@ class ManyJobRoutes:
             HttpProblem: 400 for a wrong parameter.
         """
         caller = self._context.reader(request)
-        _check_names(request, *_CHOICE, *others)
+        known = (*_CHOICE, *others)
+        for name in (each.decode(errors="replace") for each in request.args):
+            if name not in known:  # without this filter, the request may mean many more jobs
+                near = get_close_matches(name[:40], known, 1)
+                hint = f"write `{near[0]}`" if near else f"there are {', '.join(known)}"
+                raise BadRequest(f"{name[:40]}=: there is no such parameter: {hint}")
         label = argument(request, b"label")
-        if label is not None and not (
-            label and len(label) <= LABEL_CHARACTERS_MAX and re.match(LABEL, label)
-        ):
+        if label is not None and not (0 < len(label) <= LABEL_CHARACTERS_MAX and re.match(LABEL, label)):
             text = f"label=: 1 to {LABEL_CHARACTERS_MAX} characters, none of them a control character"
             raise BadRequest(text)
         return JobFilter(
@@ -157,10 +159,6 @@ def _programs(body: bytes) -> Sequence[msgspec.Raw]:
         return split_batch(body)
     except (msgspec.DecodeError, UnicodeDecodeError) as error:
         raise BadRequest(explain_syntax_error(body, error)) from error
-
-
-def _batch_entry(result: JobRecord | KeyConflict | Unavailable) -> BatchAnswer:
-    return BatchAnswer(job=result.id) if isinstance(result, JobRecord) else _refused(result)
 
 
 def _refused(error: ClusterError | Unsupported) -> BatchAnswer:
@@ -188,16 +186,6 @@ def _row(job: JobSummary) -> JobRow:
         created=datetime.fromtimestamp(job.created, UTC),
         ended=None if job.ended is None else datetime.fromtimestamp(job.ended, UTC),
     )
-
-
-def _check_names(request: Request, *known: str) -> None:
-    """Refuse a parameter that is not known: the others may mean many more jobs."""
-    for name in request.args:
-        text = name.decode(errors="replace")
-        if text not in known:
-            near = get_close_matches(text[:40], known, 1)
-            hint = f"write `{near[0]}`" if near else f"there are {', '.join(known)}"
-            raise BadRequest(f"{text[:40]}=: there is no such parameter: {hint}")
 
 
 def _verdicts(request: Request) -> frozenset[str] | None:
@@ -229,7 +217,5 @@ def _cursor(mark: Cursor) -> str:
 
 def _mark_of(cursor: str) -> Cursor:
     if re.fullmatch(CURSOR, cursor) is None:
-        text = f"after={cursor[:40]}: take it from `next` of the page before"
-        raise BadRequest(text)
-    created, seq = _MARK.unpack(base64.urlsafe_b64decode(f"{cursor}=="))
-    return created, seq
+        raise BadRequest(f"after={cursor[:40]}: take it from `next` of the page before")
+    return _MARK.unpack(base64.urlsafe_b64decode(f"{cursor}=="))

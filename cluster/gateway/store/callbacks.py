@@ -35,7 +35,6 @@ class DueCallbacks:
 
 
 def add(execute: Execute, jobs: Sequence[NewJob]) -> None:
-    """Add the callbacks of new jobs."""
     state = CallbackState.PENDING.value
     values = [(job.id, job.callback, job.callback_method, state) for job in jobs if job.callback]
     execute(

@@ -2,8 +2,7 @@
 
 from cluster.api.schemas import ProgramResult, ReturnedFile, RunResult
 from cluster.gateway.mcp.results import format_run_result
-from cluster.gateway.mcp.returned_files import IMAGE_BYTES_MAX
-from cluster.gateway.mcp.windows import format_windows, select_pictures
+from cluster.gateway.mcp.returned_files import IMAGE_BYTES_MAX, format_windows, select_pictures
 from cluster.wire.jobs import Verdict
 from cluster.wire.windows import Picture
 
