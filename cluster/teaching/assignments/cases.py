@@ -114,6 +114,11 @@ def _is_named_like(path: str, other: str) -> bool:
     return is_in_folder or re.sub("[0-9]+", "0", path) == re.sub("[0-9]+", "0", other)
 
 
+def _list_variants(path: str) -> set[tuple[str, str]]:
+    """Return the rest of a path around each of its words. Two paths share one if they differ in one word."""
+    return {(path[: word.start()], path[word.end() :]) for word in re.finditer(r"[^\W\d_]+", path)}
+
+
 class CaseReader:
     """Decides which files are tests, and how each test starts and is judged.
 
@@ -132,6 +137,7 @@ class CaseReader:
         self._data_names = {each.rpartition("/")[2] for each in named}
         self._literals = solution_literals or ()
         self._strays: list[str] = []
+        self._siblings: list[str] = []
         self.warnings: list[Notice] = []
         needs_solution = {
             "calls": settings.calls,
@@ -168,6 +174,11 @@ class CaseReader:
             for path in self._list_unpaired(paths, pairs)
             if is_beside_tests or any(_is_named_like(path, pair.input) for pair in pairs)
         ]
+        # An expected output may be named in any language, as `ausgabe1.txt` is beside `eingabe1.txt`.
+        inputs = (pair.input for pair in pairs if not (pair.output or pair.files or self._is_judged))
+        variants = set().union(*(_list_variants(each) for each in inputs if re.search("[0-9]", each)))
+        taken = {*self._strays, *(path for pair in pairs for path in pair.paths)}
+        self._siblings = [path for path in paths if path not in taken and variants & _list_variants(path)]
         return pairs
 
     def _match(self, paths: Sequence[str], *, has_other_tests: bool) -> list[Pair]:
@@ -194,12 +205,12 @@ class CaseReader:
         ]
 
     def report_unused(self, literals: Collection[str]) -> None:
-        """Doubt the files that are named like inputs, and that neither a test nor one of `literals` has.
+        """Doubt the files that are named like inputs or outputs, and that no test or literal has.
 
         Args:
             literals: the strings of the sources, and the words of the inputs.
         """
-        named = NamedPaths(literals, self._strays)
+        named = NamedPaths(literals, [*self._strays, *self._siblings])
         if unused := [path for path in self._strays if not named.has(path)]:
             as_test = Answer("Add its expected output")
             if self._has_solution:
@@ -207,6 +218,11 @@ class CaseReader:
             answers = (confirm(f"no test has {' '.join(unused)}", "It is no test", Omission), as_test)
             cause = f"{abbreviate(unused)} is named like an input, and has no output"
             self.warnings.append(Doubt(cause, answers))
+        if unused := [path for path in self._siblings if not (named.has(path) or self._is_data(path))]:
+            rename = Answer("It is an expected output: name it like its input, as 1.out for 1.in")
+            keep = confirm(f"{unused[0]} is no output", "The solution defines the outputs")
+            cause = f"{abbreviate(unused)} is named after a test, whose output the solution would define"
+            self.warnings.append(Doubt(cause, (rename, keep)))
 
     def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
         """Return the test of an input file. `read` returns the content of each of its files.

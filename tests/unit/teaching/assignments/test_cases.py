@@ -302,3 +302,20 @@ def test_a_test_keeps_the_expected_output_that_it_needs(read_task, files, output
 def test_drivers_without_tests_are_offered_main_class(read_task):
     with pytest.raises(ConfigError, match=r"TestCase01\.java, give each an entry .* `main_class`"):
         read_task({"TestCase01.java": "class TestCase01 { public static void main(String[] a) { } }"})
+
+
+@pytest.mark.parametrize(
+    ("given", "other", "is_doubt"),
+    [
+        ("eingabe#.txt", "ausgabe1.txt", True),
+        ("entree.#", "sortie.1", True),
+        ("fall#/eingabe.txt", "fall1/ausgabe.txt", True),
+        ("eingabe#.txt", "preise2024.txt", False),
+        ("eingabe#.txt", "blatt1.pdf", False),
+    ],
+)
+def test_unpaired_file_that_may_be_an_expected_output_is_a_doubt(read_task, given, other, is_doubt):
+    inputs = {given.replace("#", number): number for number in "13"}
+    assignment = read_task({**inputs, other: "30", **SOLUTION}, f"inputs: {list(inputs)}")
+    causes = [doubt.cause for doubt in list_doubts(assignment.warnings, assignment.settings)]
+    assert [cause.partition(" is named after a test")[0] for cause in causes] == [other] * is_doubt
