@@ -78,7 +78,8 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
                 f"a test has reached a limit, but {cause}", (step, confirm(cause, "The limit is right"))
             )
     cases = {case.name: case for case in assignment.cases}
-    if assignment.shown is None and _may_start_wrong_class(cases, grade, sources):
+    is_guessed = assignment.shown is None and not assignment.settings.common_main_class
+    if is_guessed and _may_start_wrong_class(cases, grade, sources):
         yield _doubt_main_class(sources, "and the one that was started passes no test")
     for test in grade.tests:
         if not test.is_failure or not (test.points_max or grade.groups):

@@ -80,3 +80,9 @@ def test_a_guessed_main_class_that_passes_nothing_is_a_doubt(classes, named, is_
     assignment = Assignment("", read_settings(b""), "", cases=(case,))
     sources = {f"{name}.java": TIMED.replace("Demo", name) for name in classes}
     assert bool(review_failures(assignment, FAILED, sources).doubts) == is_doubted
+
+
+def test_a_main_class_of_the_settings_is_no_guess():
+    assignment = Assignment("", read_settings(b"main_class: Work"), "", cases=(Case("1"),))
+    sources = {f"{name}.java": TIMED.replace("Demo", name) for name in ("Main", "Work")}
+    assert review_failures(assignment, FAILED, sources).doubts == ()
