@@ -31,10 +31,7 @@ _JOB_ID = "0" * 32
 class FeatureSurvey:
     """Surveys each offered JDK once in each generation, one at a time.
 
-    Args:
-        reactor: threads.
-        generations: the worker's.
-        create_run: returns the run of a job, given its seconds.
+    `create_run` returns the run of a job, given its seconds.
     """
 
     _log = Logger()

@@ -33,7 +33,7 @@ from cluster.java.feature_survey import FeatureSurvey
 from cluster.java.host.memory_plan import MemoryPlan
 from cluster.java.host.startup_steps import Receive
 from cluster.java.sandbox.sandbox import SandboxReport
-from cluster.java.snapshot import JavaSnapshot, snapshot_of
+from cluster.java.snapshot import NOTHING, JavaSnapshot, total
 from cluster.java.style import checks as style_checks
 from cluster.java.style.request import is_style_check
 from cluster.java.toolchains.generation import Generation, GenerationContext, require_prepared
@@ -44,7 +44,7 @@ from cluster.java.unit_tests import running, variant_runs
 from cluster.java.uploads.parts import Perform, with_uploads
 from cluster.java.uploads.store import UploadStore
 from cluster.java.vm.live_output import LiveOutput, OnProgress
-from cluster.java.vm.pool import RunnerPool
+from cluster.java.vm.pool import PoolSnapshot, RunnerPool
 from cluster.limits import Limits, bounded
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict, build_host_fault
 from cluster.wire.messages import Feed
@@ -59,7 +59,6 @@ class JavaRunner:
 
     Args:
         reactor: timers, processes and threads.
-        java, sandbox: settings.
         state_directory: by default for the compiled harness; also for the private directories of mode `none`.
         slots: how many programs run at once, and how many JVMs wait for one.
         caps: the highest limits that a job may ask for.
@@ -70,7 +69,6 @@ class JavaRunner:
         default_limits: the limits of most programs; the waiting JVMs are started for these at first.
         on_step: called with each step of the start and how far it is, and with "" when the start is over, or
             was given up until the next attempt.
-
         on_offer: called with what programs may ask for, when it changes after the start.
         dialogues: limits of interactive programs.
         quantum_s, on_slot_event: see `SlotMonitor`.
@@ -387,19 +385,38 @@ class JavaRunner:
         return Deferred.fromCoroutine(self._generations.stop()).addCallback(lambda _: inspectors_stopped)
 
     def snapshot(self) -> JavaSnapshot:
-        """Figures for status and metrics."""
+        """Return the figures of all parts; one that does not exist yet counts as zero."""
         current = self._generations.current
         toolchains = current.list_toolchains()
-        return snapshot_of(
-            [toolchain.snapshot() for toolchain in toolchains],
-            current.pool,
-            [toolchain.classes for toolchain in toolchains],
-            analyzers=[toolchain.analyzer for toolchain in toolchains],
-            style_pool=current.style_pool,
+        compilers = [toolchain.snapshot() for toolchain in toolchains]
+        own = next(iter(compilers), NOTHING)
+        compiling = total(compilers)
+        jvms = current.pool.snapshot() if current.pool else PoolSnapshot(0, 0, 0, 0)
+        return JavaSnapshot(
+            compiler_ready=own.ready,
+            compiler_spare=own.spare,
             running=len(self._works),
-            killed_externally=self._killed_externally,
+            compilations=compiling.compilations,
+            recycles=compiling.recycles,
+            crashes=compiling.crashes,
+            timeouts=compiling.timeouts,
+            abandoned=compiling.abandoned,
+            classes_hits=sum(each.classes.hits for each in toolchains),
+            classes_joined=sum(each.classes.joined for each in toolchains),
+            warm_starts=jvms.warm_starts,
+            cold_starts=jvms.cold_starts,
+            waiting=jvms.waiting,
+            rehearsed=jvms.fully_warm,
+            lost=jvms.lost,
+            struck=self._killed_externally,
+            compilers_lost=compiling.lost,
             archived=bool(current.own and current.own.archived),
             troubled=bool(self._generations.trouble),
+            analyzers=sum(each.analyzer.process_count for each in toolchains),
+            analyzer_starts=sum(each.analyzer.starts for each in toolchains),
+            checkstyle_idle=current.style_pool.idle_count,
+            checkstyle_starts=current.style_pool.starts,
+            compilers=compiling.processes,
         )
 
 

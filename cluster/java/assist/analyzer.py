@@ -60,7 +60,6 @@ class Analyzer:
     """Answers the queries for one JDK.
 
     Args:
-        clock: a reactor's timers.
         spawn: starts a process and returns it; raises OSError if it can't.
         width: how many processes there may be.
 

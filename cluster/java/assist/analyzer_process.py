@@ -15,6 +15,7 @@ from cluster.java.vm.flags import OUT_OF_MEMORY
 from cluster.java.vm.process import Ending, Jvm
 from cluster.java.vm.protocol import ResponseBuffer
 from cluster.java.vm.starvation import Timing, has_stalled
+from cluster.timer import Timer
 from cluster.wire.jobs import JobResult, Verdict
 
 START_S = 60.0
@@ -44,7 +45,6 @@ class AnalyzerProcess:
     """First starting, then idle or busy in turn, finally ended.
 
     Args:
-        clock: a reactor's timers.
         jvm: the process, which has just been spawned.
         on_idle: called when it can take a query.
 
@@ -62,7 +62,8 @@ class AnalyzerProcess:
         self._stderr = b""
         self._served = 0
         self._cpu_before_s = 0.0
-        self._timer = clock.callLater(START_S, self._expire)
+        self._timer = Timer(clock)
+        self._timer.set(START_S, self._expire)
         self.jvm = jvm
         self.has_started = self.is_ending = False
         self.query: PendingQuery | None = None
@@ -84,7 +85,7 @@ class AnalyzerProcess:
         """Begin a query, which gets a result in any case."""
         self.query = query
         self._cpu_before_s = self.jvm.cpu_s()
-        self._timer.reset(QUERY_S)
+        self._timer.set(QUERY_S, self._expire)
         self.jvm.write(STDIN, query.request)
 
     def kill(self, outcome: JobResult = DROPPED) -> None:
@@ -116,7 +117,7 @@ class AnalyzerProcess:
         self._served += 1
         self.has_started = True
         self.idle_since = self._clock.seconds()
-        self._timer.reset(IDLE_S)
+        self._timer.set(IDLE_S, self._expire)
         self._finish(outcome)
         self._on_idle()
 
@@ -128,8 +129,7 @@ class AnalyzerProcess:
 
     def _retire(self, outcome: JobResult) -> None:
         self.is_ending = True
-        if self._timer.active():
-            self._timer.cancel()
+        self._timer.close()
         self._finish(outcome)
 
     def _handle_end(self, ending: Ending) -> Ending:

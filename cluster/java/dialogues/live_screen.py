@@ -26,10 +26,7 @@ FRAMES_BURST = 2
 class LiveScreen:
     """Grants a JVM one frame at a time, as the gateway's credit and the rates allow.
 
-    Args:
-        clock: for the pauses between frames.
-        link: the JVM's screen.
-        on_frame: called with each frame; it must send `take_report`.
+    `on_frame` is called with each frame, and must send `take_report`.
     """
 
     def __init__(

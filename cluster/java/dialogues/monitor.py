@@ -48,7 +48,6 @@ class DialogueMonitor:
     """The interactive runs of one worker.
 
     Attributes:
-        settings: the limits.
         throttle: limits the CPU time of the runs with live windows.
         ended: see `DialogueFigures`.
     """

@@ -61,14 +61,8 @@ def is_reading(pid: int) -> bool:
 
 def measure_host() -> Footprint:
     """Return the memory and the threads that this node and its programs may have together."""
-    kernel = [Path("/proc/sys/kernel", name) for name in ("pid_max", "threads-max")]
-    threads = _read_numbers(kernel) + read_cgroup_limits("pids", "pids.max")
-    return Footprint(measure_host_memory(), min(threads, default=32_768))
-
-
-def _read_numbers(files: list[Path]) -> list[int]:
-    numbers = []
-    for file in files:
+    threads = read_cgroup_limits("pids", "pids.max")
+    for name in ("pid_max", "threads-max"):
         with contextlib.suppress(OSError, ValueError):
-            numbers.append(int(file.read_bytes()))
-    return numbers
+            threads.append(int(Path("/proc/sys/kernel", name).read_bytes()))
+    return Footprint(measure_host_memory(), min(threads, default=32_768))

@@ -32,10 +32,8 @@ class DialogueReports(LiveOutput):
 
     def report(self) -> None:
         """Send the state and new output without delay: a person waits for them."""
-        if self._ended or self._compilation is None:
+        if self._timer.is_closed or self._compilation is None:
             return
-        if self._timer is not None:
-            self._timer.cancel()
         self._due = True
         self._send()
 
@@ -45,14 +43,13 @@ class DialogueReports(LiveOutput):
         self._is_compilation_sent = False
 
     def _send(self) -> None:
-        self._timer = None
         compilation = None if self._is_compilation_sent else self._compilation
         pieces = self._take_pieces()
         if compilation is None and not pieces and not self._due:
             return
         self._is_compilation_sent = self._compilation is not None
         self._due = False
-        self._timer = self._clock.callLater(PAUSE_S, self._send)
+        self._timer.set(PAUSE_S, self._send)
         state = self._describe()
         if written := self._runs.get(0):
             sent = written.sent

@@ -55,18 +55,15 @@ class CompiledProgram:
 
     def task(self, work: JobRun, key: PoolKey, given: Input, files: tuple[DataFile, ...]) -> JvmTask:
         """Return the program with one input and these data files, for a JVM with this key."""
-        entry = Entry(self.compilation.main_class, self.compilation.entry)
-        files = add_binaries(work.program, files)
-        jars = list_jars(work.program)
         return JvmTask(
-            entry=entry,
+            entry=Entry(self.compilation.main_class, self.compilation.entry),
             classes=self.classes,
             given=given,
             limits=work.limits,
-            files=files,
+            files=add_binaries(work.program, files),
             options=work.options,
             stack_room=key.stack_room,
-            jars=jars,
+            jars=list_jars(work.program),
             return_files=work.program.return_files,
             services=self.services,
         )
@@ -175,11 +172,8 @@ async def _add_console(work: JobRun, compiled: CompiledProgram) -> JobResult | C
 def _may_use_devices(work: JobRun, compiled: CompiledProgram) -> bool:
     """Return whether a program may need a screen or sound, without parsing a class."""
     classes = compiled.classes.values()
-    if (
-        work.program.support is not None
-        or work.options.libraries
-        or sum(map(len, classes)) > _SEARCHED_BYTES_MAX
-    ):
+    has_further_code = work.program.support is not None or work.options.libraries
+    if has_further_code or sum(map(len, classes)) > _SEARCHED_BYTES_MAX:
         return True
     return any(mentions_toolkit(data) or mentions_sound_device(data) for data in classes)
 

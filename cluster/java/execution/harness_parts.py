@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import cache
-from importlib import resources
 
 from cluster.java.execution.job_run import JobRun
+from cluster.java.jdk.compilation import read_sources
 from cluster.java.vm.protocol import SUCCEEDED, describe_first_error
 from cluster.wire.jobs import DEFAULT_OPTIONS, JobResult, Options, Source, Verdict
 
@@ -30,6 +30,4 @@ async def compile_harness_part(
 
 @cache
 def _read_sources(folder: str) -> tuple[Source, ...]:
-    entries = resources.files("cluster.java").joinpath(f"harness/{folder}").iterdir()
-    files = sorted((each for each in entries if each.name.endswith(".java")), key=lambda each: each.name)
-    return tuple(Source(each.name, each.read_text("utf-8")) for each in files)
+    return tuple(Source(name, text) for name, text in read_sources(folder).items())

@@ -12,14 +12,13 @@ from cluster.java.compile.classfile import MalformedClass, parse
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.shared_runs import SharedRuns, prepare_sharing
+from cluster.java.judging.helper_verdict import ENDS_JOB
 from cluster.java.judging.judge import Judge, judge_of
 from cluster.java.vm.verdict import FORGED_RECORD
 from cluster.java.windows.png import inflate_rows, parse_png
 from cluster.java.windows.toolkit import provide_screen
 from cluster.wire.jobs import Compilation, JobResult, Run, Source, Stream, TestCase, Verdict
 
-_FINAL = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
-"""Verdicts after which the remaining inputs are not run."""
 _INLINE_PARSE_MAX = 16 * 1024
 """Bytes of a class file that is parsed at once; a larger one is parsed in a thread."""
 
@@ -82,7 +81,7 @@ async def _run_tests(work: JobRun, judge: Judge, tests: SharedRuns) -> tuple[lis
             )
             if run.shared_jvm:
                 progress.on_change()
-        if run.verdict in _FINAL:
+        if run.verdict in ENDS_JOB:
             break
         if judge.ends_after(run):
             return runs, len(runs)
@@ -119,7 +118,7 @@ def _build_result(
 
     A job that was stopped before its last input is cancelled or expired, whatever the verdicts of its runs.
     """
-    decisive = next((run for run in runs if run.verdict in _FINAL), None)
+    decisive = next((run for run in runs if run.verdict in ENDS_JOB), None)
     if decisive is None and len(runs) < inputs:
         decisive = Run(Verdict.CANCELLED if cancelled else Verdict.EXPIRED, message="cancelled")
     decisive = decisive or next((run for run in runs if run.verdict is not Verdict.OK), Run(Verdict.OK))

@@ -100,8 +100,6 @@ class JobRun:
     """A job while it is worked on.
 
     Args:
-        context: the worker's parts.
-        job: the job.
         remaining_s: seconds until its deadline.
         progress: takes live output; None if the client has not asked for it.
 
@@ -287,7 +285,6 @@ class JobRun:
         Fails with WorkerUnavailable if this worker has no compiler now, and with JobStarved.
 
         Args:
-            sources: the files to compile.
             options: only those of the compiler and the libraries are used.
             limit_s: the time limit; 0 for the program's own.
             shared: the sources are the worker's own, so all tenants may use the cached classes.
@@ -387,11 +384,7 @@ class JobRun:
 
         A kill from outside therefore loses no job. Running a program twice is safe, because it has no effect
         outside its JVM. Fails with WorkerUnavailable or JobStarved.
-
-        Args:
-            task: the program.
-            key: of the JVM.
-            number: the run's number in the live output; None for a run without live output.
+        `number` is that of the run in the live output; None for a run without live output.
         """
         if self.dialogue is not None:
             return await self.dialogue.run(lambda: self._run(task, key, number))

@@ -67,7 +67,6 @@ class SharedCpus:
     """The runs of one worker that may use a CPU now.
 
     Args:
-        clock: for the timers.
         cpus: those of the host.
         counts: None if this worker has the CPUs to itself.
         report: takes the time that runs lose, for their deadlines.

@@ -62,8 +62,6 @@ class SharedRuns:
     """Runs and judges the tests of one job, in a shared JVM for as long as that pays off.
 
     Args:
-        work: the job.
-        program: its compiled program.
         judge: judges the runs, and runs tests in JVMs of their own.
         key: of all its JVMs.
         shareable: the program for a shared JVM; None if the tests may not share one.

@@ -27,7 +27,6 @@ class SlotMonitor:
     """The jobs that run on one worker.
 
     Args:
-        clock: for the timer.
         slots: the ordinary slots. Further jobs at once are express runs.
         limits: the default limits, for which each slot has memory.
         quantum_s: the running time from which a job is long; 0 if none ever is.

@@ -14,27 +14,17 @@ import shutil
 import zipfile
 import zlib
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from functools import partial
 from pathlib import Path
 
 import attrs
 
 from cluster.java.host.packages import install_command, look_up
-from cluster.java.jdk.artifact_cache import (
-    Artifact,
-    building,
-    clear_unfinished,
-    hold,
-    is_intact,
-    locked,
-    name_of,
-    publish,
-    states,
-)
+from cluster.java.jdk.artifact_cache import Artifact, locked, name_of, provide, states
 from cluster.java.uploads.jar_contents import MOCKITO_PACKAGE, MOCKITO_SETTINGS
 from cluster.limits import LIBRARIES_MAX
 from cluster.wire.runtimes import Library
 
-_KIND = "libraries"
 _JARS = Path("/usr/share/java")
 """Where Debian and Ubuntu have the jars of their packages, each also by a name without a version."""
 _NAMES_MAX = 64
@@ -127,19 +117,13 @@ def distribution_jars() -> list[Path]:
 
 
 def install_advice(configured: Collection[str] = ()) -> str:
-    """Return the command that installs the libraries which this host could provide and lacks.
-
-    Empty if none is lacking, or if the names of this distribution's packages are not known.
-
-    Args:
-        configured: names in `java.libraries`, which need no package.
-    """
+    """Return the command that installs `list_missing_packages`; empty if there are none."""
     packages = list_missing_packages(configured)
     return install_command(packages) if packages else ""
 
 
 def list_missing_packages(configured: Collection[str]) -> list[str]:
-    """Return the packages of the libraries that this host could provide and lacks; see `install_advice`."""
+    """Return the packages of the libraries that this host lacks, and that `java.libraries` does not name."""
     lacking = [
         provided.package
         for name, provided in _PROVIDED.items()
@@ -252,12 +236,7 @@ class _Found:
 
     @classmethod
     def of(cls, jars: Iterable[Path]) -> _Found:
-        """Read the jars.
-
-        Raises:
-            OSError: one is missing or can't be read.
-            zipfile.BadZipFile: one is no jar.
-        """
+        """Read the jars; raise OSError if one is missing or unreadable, and BadZipFile if one is no jar."""
         real = tuple(jar.resolve(strict=True) for jar in jars)
         packages: set[str] = set()
         services: set[str] = set()
@@ -325,20 +304,19 @@ def _keep(found: Mapping[str, _Found], directory: Path) -> Artifact | None:
     """Return the directory with the copies, made if it is not there; None if a jar changed meanwhile."""
     made_of = states(jar for library in found.values() for jar in library.jars)
     told = [(name, library.digest) for name, library in found.items()]
-    path = directory / name_of(_KIND, told)
     with locked(directory):
-        clear_unfinished(directory, _KIND)
-        if not is_intact(path):
-            with building(directory, _KIND) as work:
-                tree = work / path.name
-                for name, library in found.items():
-                    _copy(library.jars, tree / name)
-                    if MOCKITO_PACKAGE in library.packages:
-                        settings = tree / name / "00-settings.jar"
-                        settings.write_bytes(MOCKITO_SETTINGS)
-                        settings.chmod(0o644)
-                publish(tree, path)
-        return hold(path, made_of)
+        return provide(directory / name_of("libraries", told), partial(_copy_all, found), made_of)
+
+
+def _copy_all(found: Mapping[str, _Found], work: Path) -> Path:
+    tree = work / "tree"
+    for name, library in found.items():
+        _copy(library.jars, tree / name)
+        if MOCKITO_PACKAGE in library.packages:
+            settings = tree / name / "00-settings.jar"
+            settings.write_bytes(MOCKITO_SETTINGS)
+            settings.chmod(0o644)
+    return tree
 
 
 def _copy(jars: Iterable[Path], directory: Path) -> None:

@@ -17,7 +17,7 @@ import secrets
 import shutil
 import stat
 import tempfile
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
@@ -100,17 +100,12 @@ def _require_trusted(descriptor: int, path: Path) -> None:
 
 
 class Artifact:
-    """A cached file or directory that is not removed before `release`.
-
-    Attributes:
-        path: where it is.
-    """
+    """A cached file or directory that is not removed before `release`."""
 
     def __init__(self, path: Path, made_of: Mapping[Path, State] | None = None) -> None:
         """Hold the artifact: no node removes one that is held.
 
         Args:
-            path: where it is.
             made_of: files of the host that it is a copy of, with their states before it was made.
 
         Raises:
@@ -195,6 +190,23 @@ def hold(path: Path, made_of: Mapping[Path, State]) -> Artifact | None:
     artifact.record_contents()
     forget_others(path)
     return artifact
+
+
+def provide(
+    path: Path, make: Callable[[Path], Path | None], made_of: Mapping[Path, State]
+) -> Artifact | None:
+    """Like `hold`, but make the artifact first unless it is intact.
+
+    `make` gets a work directory, and returns what it has made there; None if this host can't make it.
+    """
+    kind = path.name.partition("-")[0]
+    clear_unfinished(path.parent, kind)
+    if not is_intact(path):
+        with building(path.parent, kind) as work:
+            if (made := make(work)) is None:
+                return None
+            publish(made, path)
+    return hold(path, made_of)
 
 
 @contextmanager

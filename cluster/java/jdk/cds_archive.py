@@ -16,8 +16,8 @@ from pathlib import Path, PurePath
 
 import attrs
 
-from cluster.java.host.startup_steps import next_part
 from cluster.java.jdk.artifact_cache import building, clear_unfinished, is_intact, publish
+from cluster.java.jdk.commands import run_part
 from cluster.java.jdk.compilation import TRAINING
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import LAUNCHER, LIBRARIES, classes_of
@@ -55,12 +55,7 @@ class Training:
 
 @attrs.frozen
 class Plan:
-    """An archive to make.
-
-    Attributes:
-        path: where it is, or will be.
-        jars: the classes that the training run loads from these are archived too.
-    """
+    """An archive to make. It also has the classes that the training run loads from the `jars`."""
 
     path: Path
     jars: tuple[str, ...] = ()
@@ -80,7 +75,6 @@ def prepare(java: Sequence[str], archive: Path, jdk: Jdk) -> bool:
     Args:
         java: a command that starts the JVM as the sandbox does, without the main class: an archive records
             the paths from which its classes were loaded.
-        archive: where it is, or will be.
         jdk: has compiled the training program, whose run shows which classes are needed.
     """
     return bool(ensure(java, [Plan(archive)], partial(_train, jdk)))
@@ -172,18 +166,9 @@ def training_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
 
 
 def succeeds(argv: Sequence[str], given: bytes = b"") -> bool:
-    """Run a trusted command with `given` on its standard input; return whether it succeeds in `MAKE_S`."""
-    next_part()
+    """Return whether `run_part` succeeds in `MAKE_S`."""
     try:
-        done = subprocess.run(
-            argv,
-            input=given,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            timeout=MAKE_S,
-            check=False,
-            env={"LC_ALL": "C.UTF-8", "PATH": os.defpath},
-        )
-    except (OSError, subprocess.TimeoutExpired):
+        run_part(argv, MAKE_S, given)
+    except (OSError, subprocess.SubprocessError):
         return False
-    return done.returncode == 0
+    return True

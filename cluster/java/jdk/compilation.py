@@ -11,7 +11,7 @@ import attrs
 
 from cluster.java.jdk import compiler_archive
 from cluster.java.jdk.find import Jdk
-from cluster.java.jdk.training import sources as training
+from cluster.java.jdk.training import MAIN_CLASS, SHAPES, write_shapes
 from cluster.wire.runtimes import feature_release
 
 HARNESS = "harness"
@@ -86,17 +86,19 @@ class Compiled:
     archive: Path
 
 
+def read_sources(folder: str) -> dict[str, str]:
+    """Return the sources in a folder of `harness`, sorted by file name."""
+    files = resources.files("cluster.java").joinpath(f"harness/{folder}").iterdir()
+    return dict(sorted((each.name, each.read_text("utf-8")) for each in files if each.name.endswith(".java")))
+
+
 def sources() -> dict[str, bytes]:
-    """Return all sources by path."""
-    harness = resources.files("cluster.java").joinpath("harness")
-    found = {
-        f"{folder}{entry.name}": entry.read_bytes()
-        for folder in ("compiler/", "launcher/", "shared/", "assist/", "inside/", "modules/")
-        for entry in harness.joinpath(folder).iterdir()
-        if entry.name.endswith(".java")
-    }
-    found |= {f"training/{name}": text.encode() for name, text in training().items()}
-    return dict(sorted(found.items()))
+    """Return the sources of all parts, by path."""
+    folders = ("assist", "compiler", "inside", "launcher", "modules", "shared")
+    found = {f"{folder}/{name}": text for folder in folders for name, text in read_sources(folder).items()}
+    found[f"training/{SHAPES}.java"] = write_shapes()
+    found[f"training/{MAIN_CLASS}.java"] = read_sources("training")[f"{MAIN_CLASS}.java"]
+    return {path: text.encode() for path, text in found.items()}
 
 
 def access(part: str) -> tuple[str, ...]:
@@ -117,13 +119,7 @@ def write_classes(classes: Mapping[str, bytes], directory: Path) -> None:
 
 
 def compile_parts(jdk: Jdk, work: Path, limit_s: float, warnings: Sequence[str] = ("-nowarn",)) -> Compiled:
-    """Compile all parts.
-
-    Args:
-        jdk: compiles them.
-        work: an empty directory.
-        limit_s: time limit for all parts together.
-        warnings: the compiler's options for warnings.
+    """Compile all parts in the empty directory `work`, within one time limit.
 
     Raises:
         OSError: the JVM could not be started, or a file could not be written.

@@ -38,12 +38,7 @@ def keep(made: Path, jar: Path) -> None:
 
 
 def hold(jar: Path, made_of: Mapping[Path, State]) -> Artifact | None:
-    """Hold the archive that belongs to a harness; None if there is none, or if its content has changed.
-
-    Args:
-        jar: the harness.
-        made_of: files of the JDK, with their states.
-    """
+    """Hold the archive that belongs to a harness; None if there is none, or if its content has changed."""
     for path in sorted(jar.parent.glob(f"{jar.stem}-{'[0-9a-f]' * _DIGITS}.jsa")):
         with suppress(OSError):
             archive = Artifact(path, made_of)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import io
 import os
 import subprocess
 import zipfile
@@ -44,12 +43,8 @@ _INCOMPLETE = b"incomplete"
 def build(jdk: Jdk, directory: Path) -> Artifact:
     """Return the jar with all compiled parts, made once for each JDK and each state of the sources.
 
-    Args:
-        jdk: compiles them.
-        directory: the artifact cache.
-
     Raises:
-        EnvironmentFault: the directory can't be written, or the JDK's compiler fails.
+        EnvironmentFault: the artifact cache in `directory` can't be written, or the JDK's compiler fails.
     """
     jar = jar_of(jdk, directory)
     try:
@@ -109,14 +104,12 @@ def _make(jdk: Jdk, jar: Path) -> None:
             ) from None
         if HARNESS not in compiled.classes:
             raise fault_of(f"{jdk.javac} can't compile the harness: {compiled.said[:2000]}")
-        buffer = io.BytesIO()
-        with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED) as archive:
+        finished = work / "harness.jar"
+        with zipfile.ZipFile(finished, "w", zipfile.ZIP_STORED) as archive:
             archive.comment = b"" if compiled.complete else _INCOMPLETE
             for part, classes in compiled.classes.items():
                 for path in sorted(classes.rglob("*.class")):
                     archive.writestr(f"{_prefix(part)}{path.relative_to(classes)}", path.read_bytes())
-        finished = work / "harness.jar"
-        finished.write_bytes(buffer.getvalue())
         os.utime(finished, (_MADE, _MADE))
         if compiled.complete:  # a JVM that was killed may have left half of an archive
             compiler_archive.keep(compiled.archive, jar)

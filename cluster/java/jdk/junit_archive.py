@@ -13,7 +13,6 @@ import zipfile
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from importlib import resources
 from pathlib import Path
 
 import attrs
@@ -22,7 +21,7 @@ from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.references import read_references
 from cluster.java.jdk import cds_archive
 from cluster.java.jdk.artifact_cache import Artifact, discard, name_of
-from cluster.java.jdk.compilation import QUICK
+from cluster.java.jdk.compilation import QUICK, read_sources
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import LIBRARIES
 from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, WARM_TESTS_ORDER, encode_opening, encode_task
@@ -78,11 +77,7 @@ class JunitArchive:
 
 def driver_sources() -> dict[str, str]:
     """Return the sources of the classes that run tests with JUnit, by file name."""
-    directory = resources.files("cluster.java").joinpath("harness/unit_tests")
-    found = {
-        each.name: each.read_text("utf-8") for each in directory.iterdir() if each.name.endswith(".java")
-    }
-    return dict(sorted(found.items()))
+    return read_sources("unit_tests")
 
 
 def list_jars(libraries: Path, names: Sequence[str]) -> list[Path]:
@@ -122,11 +117,9 @@ def prepare(
     jars = {names: found for names in _TRAINING_TESTS if (found := list_jars(libraries, names))}
     if not jars:
         return []
-    training = resources.files("cluster.java").joinpath("harness/training")
+    training = read_sources("training")
     tests = [_TRAINING_TESTS[names] for names in jars]
-    sources = driver_sources() | {
-        f"{name}.java": training.joinpath(f"{name}.java").read_text("utf-8") for name in tests
-    }
+    sources = driver_sources() | {f"{name}.java": training[f"{name}.java"] for name in tests}
     links = feature_release(jdk.version) >= _LINKING_SINCE and in_image
     dump_flags = ("-XX:+AOTClassLinking",) if links else ()
     origin = linked.path if linked else libraries
@@ -192,15 +185,9 @@ def _train(
     for name, text in sources.items():
         (work / name).write_text(text, encoding="utf-8")
     output = work / "compiled"
-    javac: tuple[str, ...] = (
-        str(jdk.javac),
-        *(f"-J{flag}" for flag in QUICK),
-        "-proc:none",
-        "-encoding",
-        "UTF-8",
-    )
+    javac = [str(jdk.javac), *(f"-J{flag}" for flag in QUICK), "-proc:none", "-encoding", "UTF-8"]
     if feature_release(jdk.version) >= _INLINE_JOINS_SINCE:
-        javac += ("-XDstringConcat=inline",)
+        javac.append("-XDstringConcat=inline")
     jars = list_jars(libraries, names)
     paths = ("-cp", os.pathsep.join(map(str, jars)), "-d", str(output))
     if not cds_archive.succeeds((*javac, *paths, *(str(work / name) for name in sources))):

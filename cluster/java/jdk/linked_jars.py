@@ -7,23 +7,15 @@ JUnit's archive see the copies at the paths of the original jars. All other JVMs
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 
-from cluster.java.jdk.artifact_cache import (
-    Artifact,
-    building,
-    clear_unfinished,
-    hold,
-    is_intact,
-    name_of,
-    publish,
-)
+from cluster.java.jdk.artifact_cache import Artifact, name_of, provide
 from cluster.java.jdk.cds_archive import succeeds
 from cluster.java.jdk.compilation import LAMBDAS, QUICK, access, write_classes
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
 
-_KIND = "linked"
 _OPENS = "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED"
 
 
@@ -37,27 +29,22 @@ def prepare(jdk: Jdk, directory: Path, jars: Sequence[Path]) -> Artifact | None:
         directory: the artifact cache, whose `JUNIT_LOCK` the caller holds.
         jars: the originals in the artifact cache, whose paths depend on their content.
     """
-    path = directory / name_of(_KIND, jar_of(jdk, directory).name, *map(str, jars))
+    path = directory / name_of("linked", jar_of(jdk, directory).name, *map(str, jars))
     try:
-        clear_unfinished(directory, _KIND)
-        return hold(path, {}) if is_intact(path) or _make(jdk, jars, path) else None
+        program = classes_of(jdk, directory, LAMBDAS)
+        return provide(path, partial(_make, jdk, program, jars), {}) if program else None
     except OSError:
         return None
 
 
-def _make(jdk: Jdk, jars: Sequence[Path], path: Path) -> bool:
-    program = classes_of(jdk, path.parent, LAMBDAS)
-    if not program:
-        return False
-    with building(path.parent, _KIND) as work:
-        classes = work / "program"
-        copies = work / "copies"
-        write_classes(program, classes)
-        copies.mkdir()
-        command = (jdk.java, *QUICK, *access(LAMBDAS), _OPENS, "-cp", classes, "Lambdas", copies, *jars)
-        if not succeeds(tuple(map(str, command))):
-            return False
-        for copy in copies.glob("*/*"):
-            copy.chmod(0o644)
-        publish(copies, path)
-    return True
+def _make(jdk: Jdk, program: dict[str, bytes], jars: Sequence[Path], work: Path) -> Path | None:
+    classes = work / "program"
+    copies = work / "copies"
+    write_classes(program, classes)
+    copies.mkdir()
+    command = (jdk.java, *QUICK, *access(LAMBDAS), _OPENS, "-cp", classes, "Lambdas", copies, *jars)
+    if not succeeds(tuple(map(str, command))):
+        return None
+    for copy in copies.glob("*/*"):
+        copy.chmod(0o644)
+    return copies

@@ -11,43 +11,21 @@ launcher is put on the boot class path instead, and each start takes some 7 ms m
 
 from __future__ import annotations
 
-import re
 import shutil
 import subprocess
 from collections.abc import Iterable
 from contextlib import suppress
+from functools import partial
 from pathlib import Path, PurePath
 
 from twisted.logger import Logger
 
-from cluster.java.compile.bytecode import CannotInsert
-from cluster.java.host.startup_steps import next_part
-from cluster.java.jdk.artifact_cache import (
-    Artifact,
-    building,
-    clear_unfinished,
-    hold,
-    is_intact,
-    name_of,
-    publish,
-    states,
-)
-from cluster.java.jdk.compilation import (
-    HARNESS,
-    IMAGE,
-    INSIDE,
-    LINKAGE,
-    LINKED,
-    QUICK,
-    access,
-    write_classes,
-)
+from cluster.java.jdk.artifact_cache import Artifact, name_of, provide, states
+from cluster.java.jdk.commands import run_part
+from cluster.java.jdk.compilation import HARNESS, IMAGE, INSIDE, LINKAGE, LINKED, QUICK, access, write_classes
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import classes_of, jar_of
-from cluster.java.jdk.hash_patches import CALLERS, patch_callers
-from cluster.java.jdk.open_patches import OPENERS, patch_openers
-from cluster.java.jdk.seed_patches import GENERATORS, patch_generators
-from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
+from cluster.java.jdk.patches import PATCHED, patch_classes
 from cluster.limits import MIB
 
 LAUNCHER = frozenset(
@@ -60,7 +38,6 @@ LAUNCHER = frozenset(
 MAKE_S = 300.0
 """Time limit for each step: ten times what a slow machine needs."""
 
-_KIND = "image"
 _FORM = 6
 """Raised when an image of the same parts is made in another way, so that no kept image is of the old form."""
 
@@ -81,14 +58,10 @@ def prepare(jdk: Jdk, directory: Path) -> Artifact | None:
     must be in the directory.
     """
     try:
-        clear_unfinished(directory, _KIND)
         made_of = states((modules_of(jdk), *sorted((jdk.home / "jmods").glob("*.jmod"))))
         told = [(str(path), then) for path, then in made_of.items()]
-        name = name_of(_KIND, jar_of(jdk, directory).name, sorted(LAUNCHER), told, _FORM)
-        path = directory / f"{name}.modules"
-        if not is_intact(path) and not _make(jdk, path):
-            return None
-        return hold(path, made_of)
+        name = name_of("image", jar_of(jdk, directory).name, sorted(LAUNCHER), told, _FORM)
+        return provide(directory / f"{name}.modules", partial(_make, jdk), made_of)
     except (OSError, subprocess.SubprocessError) as error:
         _log.warn(
             "programs start more slowly, and can't have a seed or secret files, until a start makes the "
@@ -108,35 +81,14 @@ def _explain(error: Exception, jdk: Jdk, directory: Path) -> str:
     return str(error)
 
 
-def _make(jdk: Jdk, image: Path) -> bool:
+def _make(jdk: Jdk, work: Path) -> Path | None:
     if not (jdk.home / "bin" / "jlink").exists():
-        return False
-    harness, inside, program = (classes_of(jdk, image.parent, part) for part in (HARNESS, INSIDE, IMAGE))
+        return None
+    harness, inside, program = (classes_of(jdk, work.parent, part) for part in (HARNESS, INSIDE, IMAGE))
     own = {path: data for path, data in harness.items() if _name(path) in LAUNCHER} | inside
-    with building(image.parent, _KIND) as work:
-        own |= _patch_classes(jdk, work / "original")
-        made = _copied(jdk, image.parent, program, own, work) if program else _linked(jdk, own, work)
-        publish(made, image)
-    return True
-
-
-def _patch_classes(jdk: Jdk, directory: Path) -> dict[str, bytes]:
-    """Return the patched classes of the JDK, by path. The image starts programs without these patches."""
-    pattern = rf"{CALLERS}|{GENERATORS}|{OPENERS}|/java\.base/{re.escape(SHUTDOWN_CLASS)}"
-    try:
-        classes = _extract(jdk, pattern, directory)
-    except (OSError, subprocess.CalledProcessError):
-        return {}
-    patched = {}
-    with suppress(KeyError, CannotInsert):  # then a kill during the shutdown looks like `System.exit(137)`
-        patched[SHUTDOWN_CLASS] = patch_shutdown(classes.pop(SHUTDOWN_CLASS))
-    with suppress(CannotInsert):  # then a program with a seed fails, and says why
-        patched |= patch_generators(classes)
-    with suppress(CannotInsert):  # then tests with secret files fail, and say why
-        patched |= patch_openers(classes)
-    with suppress(CannotInsert):  # then no JVM is shared
-        patched |= patch_callers({path: patched.get(path, data) for path, data in classes.items()})
-    return patched
+    with suppress(OSError, subprocess.CalledProcessError):  # the image starts programs without the patches
+        own |= patch_classes(_extract(jdk, PATCHED, work / "original"))
+    return _copied(jdk, program, own, work) if program else _linked(jdk, own, work)
 
 
 def _name(path: str) -> str:
@@ -152,12 +104,12 @@ def _extract(jdk: Jdk, pattern: str, directory: Path) -> dict[str, bytes]:
     return {str(path.relative_to(base)): path.read_bytes() for path in base.rglob("*.class")}
 
 
-def _copied(jdk: Jdk, directory: Path, program: dict[str, bytes], own: dict[str, bytes], work: Path) -> Path:
+def _copied(jdk: Jdk, program: dict[str, bytes], own: dict[str, bytes], work: Path) -> Path:
     """Make the image from the JDK's modules file, with the patches that this JDK has."""
     flags = (*QUICK, *access(IMAGE))
     main = "Image"
-    if linkage := classes_of(jdk, directory, LINKAGE):
-        own = own | classes_of(jdk, directory, LINKED)
+    if linkage := classes_of(jdk, work.parent, LINKAGE):
+        own = own | classes_of(jdk, work.parent, LINKED)
         program = program | linkage
         flags = (*flags, *access(LINKAGE))
         main = "Linkage"
@@ -184,19 +136,5 @@ def _linked(jdk: Jdk, own: dict[str, bytes], work: Path) -> Path:
 
 
 def _run(program: Path, *argv: str | Path, flags: Iterable[str] = _TOOLS_QUICK) -> None:
-    """Run one of the JDK's programs, whose JVM gets `flags`.
-
-    Raises:
-        OSError: it could not be started.
-        subprocess.SubprocessError: it failed, or did not end in time.
-    """
-    next_part()
-    subprocess.run(
-        [str(program), *flags, *map(str, argv)],
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-        timeout=MAKE_S,
-        check=True,
-        env={"LC_ALL": "C.UTF-8"},
-    )
+    """Run one of the JDK's programs, whose JVM gets `flags`; fails as `run_part` does."""
+    run_part((program, *flags, *argv), MAKE_S)

@@ -11,26 +11,15 @@ import os
 import shutil
 import stat
 from collections.abc import Iterable
+from functools import partial
 from pathlib import Path
 
 from cluster.errors import EnvironmentFault
 from cluster.java.host.errors import fault_of
-from cluster.java.jdk.artifact_cache import (
-    Artifact,
-    building,
-    clear_unfinished,
-    hold,
-    is_intact,
-    locked,
-    may_enter,
-    name_of,
-    publish,
-    states,
-)
+from cluster.java.jdk.artifact_cache import Artifact, locked, may_enter, name_of, provide, states
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.view import view_of
 
-_KIND = "jdk"
 _NEEDED = ("bin/java", "lib/modules", "lib/server/libjvm.so")
 """Files that every JVM reads, and by whose sizes and dates an update of the JDK shows."""
 _LEFT_OUT = shutil.ignore_patterns("src.zip", "man", "legal", "demo")
@@ -40,7 +29,6 @@ def readable(jdk: Jdk, directory: Path) -> tuple[Jdk, Artifact | None]:
     """Return a JDK that every user may read: this one, or a copy, and the copy's artifact to release.
 
     Args:
-        jdk: the JDK that was found.
         directory: the cache directory, which every user may enter; the copy is made there once.
 
     Raises:
@@ -53,12 +41,9 @@ def readable(jdk: Jdk, directory: Path) -> tuple[Jdk, Artifact | None]:
     try:
         made_of = states((*(jdk.home / name for name in _NEEDED), *libraries))
         told = [str(jdk.home), jdk.version, *((str(path), then) for path, then in made_of.items())]
-        path = directory / name_of(_KIND, told)
+        path = directory / name_of("jdk", told)
         with locked(directory):
-            clear_unfinished(directory, _KIND)
-            if not is_intact(path):
-                _copy(jdk.home, libraries, base, path)
-            copy = hold(path, made_of)
+            copy = provide(path, partial(_copy, jdk.home, libraries, base), made_of)
     except OSError as error:
         raise _refused(jdk, directory, error) from error
     if copy is None:
@@ -75,17 +60,15 @@ def _is_open(path: Path) -> bool:
         return False
 
 
-def _copy(home: Path, libraries: Iterable[Path], base: Path, path: Path) -> None:
+def _copy(home: Path, libraries: Iterable[Path], base: Path, work: Path) -> Path:
     """Copy the JDK, with what its links lead to, as that may be private as well."""
-    with building(path.parent, _KIND) as work:
-        tree = work / path.name
-        copied = tree / home.relative_to(base)
-        shutil.copytree(home, copied, ignore=_LEFT_OUT, ignore_dangling_symlinks=True)
-        for library in libraries:
-            shutil.copy2(library, tree / library.relative_to(base))
-        for each in tree.rglob("*"):
-            each.chmod(0o755 if each.stat().st_mode & stat.S_IXUSR else 0o644)
-        publish(tree, path)
+    tree = work / "tree"
+    shutil.copytree(home, tree / home.relative_to(base), ignore=_LEFT_OUT, ignore_dangling_symlinks=True)
+    for library in libraries:
+        shutil.copy2(library, tree / library.relative_to(base))
+    for each in tree.rglob("*"):
+        each.chmod(0o755 if each.stat().st_mode & stat.S_IXUSR else 0o644)
+    return tree
 
 
 def _refused(jdk: Jdk, directory: Path, error: OSError) -> EnvironmentFault:

@@ -39,7 +39,6 @@ class Launch:
     archive of its own.
 
     Args:
-        jdk: the JDK whose JVMs are started.
         jar: the harness, readable by the user that starts bubblewrap.
         confined: whether there is a sandbox, with paths of its own; the image can only be mounted in one.
         libraries: the directory with the libraries for programs; None: there are none.
@@ -56,18 +55,15 @@ class Launch:
         self._libraries = libraries
         self._libraries_inside = INSIDE_LIBRARIES if confined else str(libraries)
         self.jars = JarCache(jar.parent, libraries, INSIDE_LIBRARIES if confined else "")
-        self._for_compiler = self._compiler_archive()
+        self._for_compiler: Artifact | None = None
+        with suppress(OSError):
+            made_of = states((image.modules_of(jdk), jdk.home / "lib" / "server" / "libjvm.so"))
+            self._for_compiler = compiler_archive.hold(jar, made_of)
         self._archive: Artifact | None = None
         self._junit: list[junit_archive.JunitArchive] = []
         self._image: Artifact | None = None
         self._outdated: list[Artifact] = []
         self.deferred_junit: Callable[[], list[junit_archive.JunitArchive]] | None = None
-
-    def _compiler_archive(self) -> Artifact | None:
-        with suppress(OSError):
-            made_of = states((image.modules_of(self._jdk), self._jdk.home / "lib" / "server" / "libjvm.so"))
-            return compiler_archive.hold(self._jar, made_of)
-        return None
 
     @property
     def has_image(self) -> bool:
@@ -134,13 +130,10 @@ class Launch:
         `deferred_junit` if the cache has none.
         """
         self._prepare_programs(bwrap)
-        if (
-            self._archive
-            and self._libraries
-            and junit_archive.list_jars(self._libraries, junit_archive.JUPITER)
-        ):
+        libraries = self._libraries
+        if self._archive and libraries and junit_archive.list_jars(libraries, junit_archive.JUPITER):
             origin = self._image.path if self._image else self._jar
-            make = partial(self._make_junit, origin, bwrap, self._archive.path, self._libraries)
+            make = partial(self._make_junit, origin, bwrap, self._archive.path, libraries)
             if defer_junit and not junit_archive.list_archives(self._archive.path):
                 self.deferred_junit = partial(make, wait=False)
             else:

@@ -6,7 +6,6 @@ when an archive is made, at a first start.
 
 from __future__ import annotations
 
-from importlib import resources
 from itertools import product
 
 MAIN_CLASS = "Training"
@@ -22,13 +21,7 @@ _MOST = {1: "Object int long double", 2: "Object int long double", 3: "Object in
 """Numbers of concatenated values, and for each the types of which every combination is trained."""
 
 
-def sources() -> dict[str, str]:
-    """Return the Java sources by file name; the entry point is `Training.run`."""
-    library = resources.files("cluster.java").joinpath("harness/training/Training.java")
-    return {"Training.java": library.read_text(encoding="utf-8"), f"{SHAPES}.java": _shapes()}
-
-
-def _shapes() -> str:
+def write_shapes() -> str:
     """Return a class with each kind of string concatenation (`a + b`).
 
     Each kind is linked by a method of its own, which an archive can hold ready.

@@ -62,8 +62,7 @@ _POLICY = Path("/etc/crypto-policies/back-ends/java.config")
 def view_of(home: Path) -> tuple[Path, ...]:
     """Return the files and directories outside of `home` that the JDK needs, each at its path in the sandbox.
 
-    Args:
-        home: the JDK's directory, without symbolic links.
+    `home` has no symbolic links.
 
     Raises:
         EnvironmentFault: its shared libraries can't be listed.

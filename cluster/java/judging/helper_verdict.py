@@ -15,6 +15,9 @@ RIGHT = frozenset({0, 42})
 WRONG = frozenset({1, 2, 43})
 """Exit codes, as a person would choose them and as DOMjudge and Kattis have them."""
 
+ENDS_JOB = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
+"""Verdicts after which the remaining inputs are not run."""
+
 MESSAGE_MAX = 500
 """Characters of a message that a helper wrote."""
 
@@ -54,7 +57,7 @@ class Judgement:
 
 def judge_failure(helper: Run, role: str, codes: Collection[int], wrong_code: int) -> Judgement | int:
     """Return the helper's exit code if it is one of `codes`, else the judgement on its failure."""
-    if helper.verdict in {Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR}:
+    if helper.verdict in ENDS_JOB:
         return Judgement(helper.verdict, helper.message)
     code = find_own_exit_code(helper)
     if code is not None and code in codes:
@@ -69,7 +72,6 @@ def judgement_of(helper: Run, role: str, output: bytes = b"", *, heard: bool = T
     """Return what a helper's run says.
 
     Args:
-        helper: the helper's run.
         role: `checker` or `interactor`.
         output: the program's. A helper may quote it, so a `points` line that it has can only lower the part.
         heard: whether its standard output is for people, too.

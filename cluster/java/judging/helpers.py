@@ -11,7 +11,14 @@ import msgspec
 
 from cluster.java.execution.compiled_program import CompiledProgram, compile_program
 from cluster.java.execution.job_run import JobRun
-from cluster.java.judging.helper_verdict import MESSAGE_MAX, Judgement, failed, judge_failure, judgement_of
+from cluster.java.judging.helper_verdict import (
+    ENDS_JOB,
+    MESSAGE_MAX,
+    Judgement,
+    failed,
+    judge_failure,
+    judgement_of,
+)
 from cluster.java.vm.one_shot import JvmTask
 from cluster.java.vm.pool_key import PoolKey
 from cluster.limits import HIGHEST, INPUT_MAX, MIB, Limits
@@ -22,8 +29,6 @@ INPUT = "input.txt"
 OUTPUT = "output.txt"
 ANSWER = "answer.txt"
 """Files in a helper's working directory: what the program was given, its output, and the right one."""
-
-_OF_THE_JOB = frozenset({Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
 
 ACCEPTED = 42
 REJECTED = 43
@@ -111,10 +116,9 @@ async def prepare(work: JobRun, helper: Helper, role: str) -> JobResult | Helper
     own = work.create_helper(program)
     compiled = await compile_program(own)
     if isinstance(compiled, CompiledProgram):
-        return HelperProgram(
-            role, own, own.pool_key(own.limits, own.options), compiled, helper.icpc, helper.args
-        )
-    if compiled.verdict in _OF_THE_JOB:
+        key = own.pool_key(own.limits, own.options)
+        return HelperProgram(role, own, key, compiled, helper.icpc, helper.args)
+    if compiled.verdict in ENDS_JOB:
         return compiled
     message = f"the {role} can't be started: {compiled.message}"
     return msgspec.structs.replace(compiled, verdict=Verdict.CHECKER_ERROR, message=message, runs=())

@@ -53,8 +53,7 @@ class InteractiveRun:
         program, interactor: their JVMs.
         turns_s: seconds that all turns of the interactor may take together.
         judge: returns the judgement in the interactor's run, given the program's output.
-        program_run: the program's run, once it has ended.
-        interactor_run: the interactor's run, once it has ended.
+        program_run, interactor_run: None until that side has ended.
         program_first: whether the program ended before the interactor.
         outlived: whether the interactor went on for more than `AFTER_S` after the program.
         turns_exceeded: whether the interactor's turns took more than `turns_s`.
@@ -181,8 +180,7 @@ async def interact(
 
     Args:
         task, key, number: the program, the kind of its JVM, and its number in the live output.
-        interactor: the interactor.
-        files: what it finds in its working directory.
+        files: what the interactor finds in its working directory.
     """
     # A JVM that dies before it has its program has run nothing, and costs a try. A kill during the run may be
     # the program's own doing, such as its use of memory, so there are fewer reruns.

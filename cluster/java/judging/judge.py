@@ -10,7 +10,7 @@ import msgspec
 from cluster.api.output_comparison import difference
 from cluster.java.execution.compiled_program import CompiledProgram
 from cluster.java.execution.job_run import JobRun
-from cluster.java.judging.helper_verdict import Judgement
+from cluster.java.judging.helper_verdict import ENDS_JOB, Judgement
 from cluster.java.judging.helpers import ANSWER, INPUT, OUTPUT, HelperProgram, prepare
 from cluster.java.judging.interaction import interact
 from cluster.java.judging.standards import MalformedAnswer, find_difference
@@ -22,7 +22,7 @@ from cluster.wire.jobs import Compilation, Input, JobResult, Judging, Run, Sourc
 HERE_MAX = 16 * 1024
 """Bytes of output and expected output together that are compared at once; more are compared in a thread."""
 
-UNCOUNTED = frozenset({Verdict.CHECKER_ERROR, Verdict.CANCELLED, Verdict.EXPIRED, Verdict.INTERNAL_ERROR})
+UNCOUNTED = ENDS_JOB | {Verdict.CHECKER_ERROR}
 """Verdicts for which no program is to blame: no points are counted."""
 
 
@@ -31,7 +31,6 @@ class Judge:
     """Judges the runs of one program.
 
     Attributes:
-        work: the job.
         rules: how its runs are judged.
         sources: the program's own, for its working directory.
         checker, interactor: programs that judge them; at most one is not None.
@@ -76,7 +75,7 @@ class Judge:
         """Judge a run by its output, if it ended well."""
         if run.verdict is not Verdict.OK:
             return Judgement(run.verdict, run.message, 0.0)
-        output = output_of(run)
+        output = run.stdout if run.value is None else run.value
         if self.checker is not None:
             files = {INPUT: given.stdin, OUTPUT: output, ANSWER: case.expected or b""}
             checked = await self.checker.work.run(self.checker.task(files), self.checker.key)
@@ -117,11 +116,6 @@ def _compare(rules: Judging, expected: bytes, output: bytes) -> Judgement:
         tolerances = rules.relative, rules.absolute
         wrong = difference(expected, output, rules.comparison, *tolerances, ignore_case=rules.ignore_case)
     return Judgement(Verdict.WRONG_ANSWER, wrong, 0.0) if wrong else Judgement(Verdict.OK, part=1.0)
-
-
-def output_of(run: Run) -> bytes:
-    """Return what is judged: what `run()` returned, or else what was written to standard output."""
-    return run.stdout if run.value is None else run.value
 
 
 def _counted(run: Run, judgement: Judgement, case: TestCase) -> Run:

@@ -23,7 +23,6 @@ class Bubblewrap:
     """The installed bubblewrap.
 
     Attributes:
-        path: the program.
         version: its numbers, such as (0, 8, 0).
         may_name_host: whether it may give a sandbox a host name of its own. The engines of containers refuse
             that call to all that lack CAP_SYS_ADMIN on the host, also in namespaces of their own.
@@ -51,7 +50,6 @@ def examine(path: str, as_user: Sequence[str] = ()) -> Bubblewrap:
     because the self-test meets them too, and adds what to do.
 
     Args:
-        path: the program.
         as_user: command prefix that changes to the user that runs programs.
 
     Raises:

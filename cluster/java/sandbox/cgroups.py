@@ -11,7 +11,6 @@ import os
 import re
 import time
 from collections.abc import Callable, Mapping
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -29,12 +28,7 @@ _GONE_LOOK_S = 0.002
 
 
 class Cgroup:
-    """The cgroup of one JVM; created when the JVM's process id is known, before the JVM does anything.
-
-    Args:
-        path: the directory to be created.
-        in_thread: calls a function in a thread, and fires with what it returns.
-    """
+    """The cgroup of one JVM; created when the JVM's process id is known, before the JVM does anything."""
 
     def __init__(self, path: Path, bounds: Bounds, in_thread: Callable[..., Deferred[Any]]) -> None:
         self.path = path
@@ -94,12 +88,7 @@ def remove(path: Path) -> None:
 
 
 class Subtree:
-    """The cgroup delegated to this node, divided into one group for each JVM.
-
-    Args:
-        path: the directory of the delegated group.
-        in_thread: see `Cgroup`.
-    """
+    """The cgroup delegated to this node, divided into one group for each JVM."""
 
     def __init__(self, path: Path, in_thread: Callable[..., Deferred[Any]]) -> None:
         self._path = path
@@ -119,17 +108,7 @@ class Subtree:
 
     def settled(self) -> Deferred[Any]:
         """Return a Deferred that fires once the groups of all dead JVMs are removed."""
-        waiting: list[Deferred[Any]] = []
-        for leaving in self._leaving:
-            gone: Deferred[Any] = Deferred()
-            leaving.addBoth(partial(_tell, gone))
-            waiting.append(gone)
-        return DeferredList(waiting)
-
-
-def _tell(gone: Deferred[Any], result: object) -> object:
-    gone.callback(None)
-    return result
+        return DeferredList(list(self._leaving))
 
 
 def divide(path: Path, me: int) -> str:

@@ -34,7 +34,6 @@ def mount_arguments(
 
     Args:
         bwrap: decides which arguments work.
-        jdk: the JDK to show.
         prlimit: the host's `prlimit` program, where it has to set limits inside.
         memory: arguments that make the file systems in memory (`memory_mounts`).
         harness: files of this project to show, and where.

@@ -81,7 +81,6 @@ def bound(pid: int, limits: Mapping[str, int]) -> None:
     threads is lowered in there, the kernel counts only the user's threads in that innermost namespace.
 
     Args:
-        pid: the process's id on this host.
         limits: by the names that `prlimit` has for them.
 
     Raises:

@@ -11,22 +11,13 @@ from __future__ import annotations
 
 import shutil
 from collections.abc import Iterable, Mapping
+from functools import partial
 from pathlib import Path
 
-from cluster.java.jdk.artifact_cache import (
-    Artifact,
-    building,
-    clear_unfinished,
-    hold,
-    is_intact,
-    name_of,
-    publish,
-    states,
-)
+from cluster.java.jdk.artifact_cache import Artifact, name_of, provide, states
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.startup import INSIDE_INPUT
 
-_KIND = "root"
 _FONT_CACHES = ("/var/cache/fontconfig", "/usr/lib/fontconfig/cache")
 """Where Debian and Fedora have fontconfig keep its font cache. If it can't, it complains on standard
 error of the program, which some clients take for a failure."""
@@ -50,19 +41,15 @@ def prepare(
         copies: other files of the host to copy, and where to.
         directories: directories in the sandbox that something is mounted on, beside the JDK's.
         files: files in the sandbox that something is mounted on.
-        directory: where the root is kept.
     """
     copied = {path: str(path) for path in jdk.view} | dict(copies)
     mounted = tuple(directories), tuple(files)
     try:
-        clear_unfinished(directory, _KIND)
         made_of = states(each for path in copied for each in _files(path))
         told = [(str(path), inside) for path, inside in copied.items()], mounted, str(jdk.java)
         versions = [(str(each), then) for each, then in made_of.items()]
-        path = directory / name_of(_KIND, told, versions, Path(__file__).read_bytes())
-        if not is_intact(path):
-            _make(jdk, copied, mounted, path)
-        return hold(path, made_of)
+        path = directory / name_of("root", told, versions, Path(__file__).read_bytes())
+        return provide(path, partial(_make, jdk, copied, *mounted), made_of)
     except OSError:
         return None
 
@@ -72,28 +59,24 @@ def _files(path: Path) -> list[Path]:
 
 
 def _make(
-    jdk: Jdk, copied: dict[Path, str], mounted: tuple[tuple[str, ...], tuple[str, ...]], path: Path
-) -> None:
-    with building(path.parent, _KIND) as work:
-        tree = work / path.name
-        tree.mkdir()
-        for source, inside in copied.items():
-            target = _within(tree, inside)
-            target.parent.mkdir(parents=True, exist_ok=True)
-            if source.is_dir():
-                shutil.copytree(source, target, symlinks=True)
-            else:
-                shutil.copy2(source, target)
-        for name in (str(jdk.home), *mounted[0]):
-            _within(tree, name).mkdir(parents=True, exist_ok=True)
-        for name in mounted[1]:
-            _within(tree, name).parent.mkdir(parents=True, exist_ok=True)
-            _within(tree, name).touch()
-        for name, leads_to in links(jdk).items():
-            _within(tree, name).parent.mkdir(parents=True, exist_ok=True)
-            _within(tree, name).symlink_to(leads_to)
-        publish(tree, path)
+    jdk: Jdk, copied: dict[Path, str], directories: Iterable[str], files: Iterable[str], work: Path
+) -> Path:
+    tree = work / "tree"
 
+    def place(inside: str) -> Path:
+        path = tree / inside.removeprefix("/")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        return path
 
-def _within(root: Path, inside: str) -> Path:
-    return root / inside.removeprefix("/")
+    for source, inside in copied.items():
+        if source.is_dir():
+            shutil.copytree(source, place(inside), symlinks=True)
+        else:
+            shutil.copy2(source, place(inside))
+    for name in (str(jdk.home), *directories):
+        place(name).mkdir(exist_ok=True)
+    for name in files:
+        place(name).touch()
+    for name, leads_to in links(jdk).items():
+        place(name).symlink_to(leads_to)
+    return tree

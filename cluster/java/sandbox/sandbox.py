@@ -11,7 +11,7 @@ import os
 import shutil
 import signal
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import cached_property, partial
 from pathlib import Path
@@ -31,8 +31,7 @@ from cluster.java.jdk.artifact_cache import Artifact, discard, locked
 from cluster.java.jdk.cds_archive import succeeds
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.startup import INSIDE_FILES, INSIDE_LIBRARIES, Launch
-from cluster.java.sandbox import rootfs as root
-from cluster.java.sandbox import seccomp
+from cluster.java.sandbox import rootfs, seccomp
 from cluster.java.sandbox.bubblewrap import Bubblewrap, examine, hosts_file
 from cluster.java.sandbox.cgroups import Subtree
 from cluster.java.sandbox.confinement import Confinement
@@ -68,6 +67,7 @@ _SECCOMP = 6
 GATE = 7
 """Descriptor on which bubblewrap waits for a byte, with everything set up, before it starts the JVM."""
 _HOSTS = 8
+_PIPES = {STDIN: "w", STDOUT: "r", STDERR: "r", CONTROL: "w", CHANNEL: "r"}
 
 NOBODY = 65534
 """User id of programs on the host when the node is root, because no limit on processes applies to root."""
@@ -91,7 +91,6 @@ class SandboxReport:
     level: str
     namespaces: bool
     seccomp: bool
-    cgroup2: bool
     text: str
 
 
@@ -251,16 +250,11 @@ class Sandbox:
         files = (*(f"/dev/{name}" for name in DEVICES), *INSIDE_FILES)
         files += () if self._bwrap.may_name_host else (INSIDE_HOSTS,)
         copies = self._libraries | ({prlimit: INSIDE_PRLIMIT} if prlimit else {})
-        made = root.prepare(self._jdk, copies, MEMORY_DIRECTORIES, files, self._jar.parent)
+        made = rootfs.prepare(self._jdk, copies, MEMORY_DIRECTORIES, files, self._jar.parent)
         if made is None:
             return None
-        argv = [
-            *build_nobody_prefix(),
-            self._bwrap.path,
-            *mount_arguments(self._bwrap, self._jdk, prlimit, unsized(), {}, made.path),
-            "--",
-        ]
-        argv += [INSIDE_PRLIMIT] if prlimit else []
+        mounts = mount_arguments(self._bwrap, self._jdk, prlimit, unsized(), {}, made.path)
+        argv = [*self._nobody_prefix, self._bwrap.path, *mounts, "--", *([INSIDE_PRLIMIT] if prlimit else [])]
         if succeeds([*argv, str(self._jdk.java), "-XX:+UseSerialGC", "-version"]):
             self._held.append(made)
             return made
@@ -315,23 +309,15 @@ class Sandbox:
         Raises:
             OSError: no process can be started now.
         """
-        children: dict[int, int | str] = {
-            STDIN: "w",
-            STDOUT: "r",
-            STDERR: "r",
-            CONTROL: "w",
-            CHANNEL: "r",
-        }
         if not self.confined:
-            return self._spawn_bare(
-                protocol, java, kernel_limits, children, for_program=for_program, tested_with=tested_with
-            )
+            class_path = partial(self.launch.class_path, for_program=for_program, tested_with=tested_with)
+            return self._spawn_bare(protocol, java, kernel_limits, class_path)
         self._drop_outdated()
         argv = self.command(java, kernel_limits, for_program=for_program, tested_with=tested_with)
         confinement = self._confinement(kernel_limits)
         held: list[int] = []
+        children: dict[int, int | str] = {**_PIPES, INFO: "r"}
         try:
-            children[INFO] = "r"
             if self._gated:
                 waits, confinement.gate = os.pipe()
                 held.append(waits)
@@ -384,10 +370,7 @@ class Sandbox:
         protocol: ProcessProtocol,
         java: Sequence[str],
         kernel_limits: KernelLimits,
-        children: dict[int, int | str],
-        *,
-        for_program: bool,
-        tested_with: Sequence[str],
+        class_path: Callable[..., list[str]],
     ) -> Confinement:
         """Start a JVM in mode `none`: in a private empty directory, with all limits but that on processes."""
         directory = tempfile.mkdtemp(prefix="run-", dir=self._directory)
@@ -402,11 +385,11 @@ class Sandbox:
             found("prlimit", "util-linux"),
             *as_arguments(limits),
             str(self._jdk.java),
-            *self.launch.class_path(for_program=for_program, classes=directory, tested_with=tested_with),
+            *class_path(classes=directory),
             *java,
         ]
         try:
-            self._reactor.spawnProcess(protocol, argv[0], argv, env=ENVIRONMENT, childFDs=children)
+            self._reactor.spawnProcess(protocol, argv[0], argv, env=ENVIRONMENT, childFDs=dict(_PIPES))
         except BaseException:
             shutil.rmtree(directory, ignore_errors=True)
             raise
@@ -415,36 +398,27 @@ class Sandbox:
     def report(self, version: str, no_cgroups: str = "") -> SandboxReport:
         """Describe the sandbox; the self-test proves that it works.
 
-        Args:
-            version: the JDK's.
-            no_cgroups: why there are no cgroups.
+        `version` is the JDK's, and `no_cgroups` says why there are none.
 
         Raises:
             EnvironmentFault: the settings require more than there is.
         """
-        has_cgroups = self._subtree is not None
-        works = {"namespaces": self.confined, "seccomp": self.filtered, "cgroup2": has_cgroups}
-        missing = [name for name in self._settings.require if not works[name]]
-        if missing and self.confined:
+        if not self.confined:
+            text = (
+                f"SANDBOX OFF: programs run with this node's own rights (sandbox.mode: none), JDK {version}"
+            )
+            return SandboxReport("none", namespaces=False, seccomp=False, text=text)
+        works = {"seccomp": self.filtered, "cgroup2": self._subtree is not None}
+        if missing := [name for name in self._settings.require if name != "namespaces" and not works[name]]:
             why = f" ({no_cgroups})" if "cgroup2" in missing and no_cgroups else ""
             raise EnvironmentFault(
                 f"sandbox.require lists {', '.join(missing)}, which does not work here{why}; "
                 "provide it, or remove it from the list"
             )
-        level = "none"
-        if self.confined:
-            level = "bubblewrap"
-            if self.filtered:
-                level += "+seccomp"
-            if has_cgroups:
-                level += "+cgroup2"
-        bounded = "control groups" if has_cgroups else "rlimits"
+        level = "+".join(["bubblewrap", *filter(works.get, works)])
+        bounded = "control groups" if works["cgroup2"] else "rlimits"
         text = f"sandbox: {level}, {bounded} and watchdog, JDK {version}"
-        if not self.confined:
-            text = (
-                f"SANDBOX OFF: programs run with this node's own rights (sandbox.mode: none), JDK {version}"
-            )
-        return SandboxReport(level, self.confined, self.filtered, cgroup2=has_cgroups, text=text)
+        return SandboxReport(level, namespaces=True, seccomp=self.filtered, text=text)
 
 
 def build_nobody_prefix() -> list[str]:

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections import deque
 
-import attrs
-
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.java.style.process import StyleProcess
+from cluster.timer import Timer
 
 IDLE_S = 120.0
 """Time without a job after which a JVM is ended."""
@@ -16,12 +15,6 @@ IDLE_MIN = 2
 SLOTS_PER_IDLE = 4
 """A worker keeps `IDLE_MIN` idle JVMs, or one for so many slots if that is more."""
 EXCLUDED_MAX = 256
-
-
-@attrs.frozen
-class _Idle:
-    key: bytes
-    timer: IDelayedCall
 
 
 class StylePool:
@@ -35,7 +28,7 @@ class StylePool:
     def __init__(self, clock: IReactorTime, slots: int) -> None:
         self._clock = clock
         self._capacity = max(IDLE_MIN, slots // SLOTS_PER_IDLE)
-        self._idle: dict[StyleProcess, _Idle] = {}
+        self._idle: dict[StyleProcess, tuple[bytes, Timer]] = {}
         self.starts = 0
         self.excluded: deque[bytes] = deque(maxlen=EXCLUDED_MAX)
 
@@ -51,8 +44,8 @@ class StylePool:
 
     def take(self, key: bytes) -> StyleProcess | None:
         """Return the idle JVM with this key that was used last, so that a surplus one expires."""
-        for process, idle in reversed(self._idle.items()):
-            if idle.key == key and process.is_reusable:
+        for process, (idle_key, _timer) in reversed(self._idle.items()):
+            if idle_key == key and process.is_reusable:
                 self._remove(process)
                 return process
         return None
@@ -62,7 +55,9 @@ class StylePool:
         if not process.is_reusable:
             process.kill()
             return
-        self._idle[process] = _Idle(key, self._clock.callLater(IDLE_S, self._evict, process))
+        timer = Timer(self._clock)
+        timer.set(IDLE_S, self._evict, process)
+        self._idle[process] = key, timer
         if len(self._idle) > self._capacity:
             self._evict(next(iter(self._idle)))
 
@@ -71,9 +66,9 @@ class StylePool:
         process.kill()
 
     def _remove(self, process: StyleProcess) -> None:
-        idle = self._idle.pop(process, None)
-        if idle is not None and idle.timer.active():
-            idle.timer.cancel()
+        if process in self._idle:
+            _key, timer = self._idle.pop(process)
+            timer.cancel()
 
     def _handle_end(self, has_extension: bool, key: bytes, process: StyleProcess) -> None:
         self._remove(process)

@@ -11,7 +11,7 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.shared.time_ledger import Loss
 from cluster.java.execution.run_meter import RunMeter
@@ -21,6 +21,7 @@ from cluster.java.vm.shared_jvm import DIVISOR
 from cluster.java.vm.starvation import EXTENSION_MIN_S, WaitBudget
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.limits import MIB
+from cluster.timer import Timer
 from cluster.wire.jobs import Compilation, Input, Run, Stream, Verdict
 
 CHECKS_MAX = 500
@@ -42,14 +43,12 @@ class _Check:
     limit_s: float
     budget: WaitBudget
     meter: WaitMeter
-    timer: IDelayedCall
 
 
 class StyleProcess:
     """One warm Checkstyle.
 
     Args:
-        clock: for the limits.
         one_shot: a JVM without a program.
         task: the server with its arguments, and the limits of a job.
         compilation: of the driver, for the outcomes.
@@ -65,6 +64,7 @@ class StyleProcess:
         self._one_shot = one_shot
         self._task = task
         self._check: _Check | None = None
+        self._timer = Timer(clock)
         self._checks = 0
         self._usage = ProcessUsage()
         self.compilation = compilation
@@ -95,9 +95,9 @@ class StyleProcess:
         jvm = self._one_shot.jvm
         result: Deferred[Run | None] = Deferred()
         limit_s = min(self._task.limits.wall_s, remaining_s)
-        timer = self._clock.callLater(WATCH_S, self._start_meter)
+        self._timer.set(WATCH_S, self._start_meter)
         meter = WaitMeter(self._clock, jvm)
-        self._check = _Check(result, self._clock.seconds(), jvm.cpu_s(), limit_s, budget, meter, timer)
+        self._check = _Check(result, self._clock.seconds(), jvm.cpu_s(), limit_s, budget, meter)
         self._checks += 1
         if self._checks == 1:
             self._start(payload)
@@ -128,7 +128,7 @@ class StyleProcess:
         waited_s = check.meter.read()
         left_s = min(check.limit_s / DIVISOR + waited_s, check.limit_s) - elapsed_s
         if left_s >= EXTENSION_MIN_S:
-            check.timer = self._clock.callLater(min(left_s, max(elapsed_s, WATCH_S)), self._review, check)
+            self._timer.set(min(left_s, max(elapsed_s, WATCH_S)), self._review, check)
         else:
             self.kill()
 
@@ -160,6 +160,5 @@ class StyleProcess:
 
     def _finish(self, check: _Check, run: Run | None) -> None:
         self._check = None
-        if check.timer.active():
-            check.timer.cancel()
+        self._timer.cancel()
         check.result.callback(run)

@@ -31,7 +31,6 @@ class BackgroundArchives:
     """One preparation, and the jobs that wait for it.
 
     Args:
-        reactor: timers and threads.
         make: makes or finds the archives. It blocks, and raises BlockingIOError while another node does so.
         use: takes over the archives.
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import struct
-import zipfile
 from collections.abc import Callable
 from typing import BinaryIO
 
@@ -38,11 +37,6 @@ def is_whole_library(file: BinaryIO) -> bool:
 def is_image(file: BinaryIO) -> bool:
     """Whether a file begins like the image of the JDK's modules. No JVM starts from a truncated one."""
     return file.read(4) in _IMAGE_MAGIC
-
-
-def is_whole_zip(file: BinaryIO) -> bool:
-    """Whether a file ends like a zip file."""
-    return zipfile.is_zipfile(file)
 
 
 def is_whole_zone_database(file: BinaryIO) -> bool:

@@ -163,12 +163,10 @@ class Generation:
             shared.sandbox,
             shared.directory,
             self._cache,
-            self._libraries.path,
+            self._libraries,
             shared.subtree,
             shared.default_limits,
             lambda: self._is_stopping,
-            self._libraries.offered,
-            self._libraries.kept,
             shared.growth,
             self.missing_features,
         )

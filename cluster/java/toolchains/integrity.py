@@ -42,7 +42,9 @@ class JdkIntegrity:
 
     def find_damage(self, program: Program) -> str:
         """Return what the last check found in the JDKs of a program, its checker and its interactor."""
-        return next(filter(None, map(self._damage.get, self._find_used(program))), "")
+        toolchains = self._toolchains()
+        used = [] if toolchains is None else toolchains.find_used(program)
+        return next(filter(None, map(self._damage.get, used)), "")
 
     def watch(self, program: Program) -> Callable[[], bool]:
         """Return a function that says whether the JDKs of a job that begins now were found changed since."""
@@ -54,7 +56,3 @@ class JdkIntegrity:
 
         before = count_changes()
         return lambda: count_changes() != before
-
-    def _find_used(self, program: Program) -> list[Toolchain]:
-        toolchains = self._toolchains()
-        return [] if toolchains is None else toolchains.find_used(program)

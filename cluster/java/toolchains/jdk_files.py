@@ -7,6 +7,7 @@ by a well-formed one is an update. One that is missing, malformed, or was overwr
 from __future__ import annotations
 
 import errno
+import zipfile
 import zlib
 from contextlib import suppress
 from pathlib import Path
@@ -38,8 +39,8 @@ WATCHED: dict[str, file_formats.Validator] = {
     "bin/java": file_formats.is_not_empty,
     "lib/modules": file_formats.is_image,
     "lib/tzdb.dat": file_formats.is_whole_zone_database,
-    "lib/ct.sym": file_formats.is_whole_zip,
-    "lib/jrt-fs.jar": file_formats.is_whole_zip,
+    "lib/ct.sym": zipfile.is_zipfile,
+    "lib/jrt-fs.jar": zipfile.is_zipfile,
     "lib/jvm.cfg": file_formats.is_not_empty,
     "conf/security/java.security": file_formats.is_not_empty,
     "conf/logging.properties": file_formats.is_not_empty,

@@ -50,9 +50,7 @@ class Toolchains:
     that fails; the log says why.
 
     Args:
-        context: what all of them share.
         own: the worker's own JDK, which works.
-        pool: the waiting JVMs.
         on_change: called when there are more or fewer of them.
     """
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 
 from twisted.internet.defer import Deferred
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.logger import Logger
 
 from cluster.backoff import increase_backoff
 from cluster.java.host.errors import START_FAULTS, start_fault
 from cluster.java.toolchains.inspection import Inspection
+from cluster.timer import Timer
 
 CHECK_S = 2.0
 """Seconds between two inspections."""
@@ -25,7 +26,6 @@ class Renewal:
     """Inspects the serving generation periodically, and has it replaced.
 
     Args:
-        clock: timers.
         inspect: inspects the serving generation.
         renew: prepares a new generation, and lets it serve. Fails with one of `START_FAULTS`.
         on_state: called when `is_broken` or `trouble` may have changed.
@@ -50,8 +50,7 @@ class Renewal:
         self._last = Inspection()
         self._due_at = 0.0
         self._retry_s = RETRY_S
-        self._timer: IDelayedCall | None = None
-        self._is_stopped = False
+        self._timer = Timer(clock)
         self.trouble = ""
 
     @property
@@ -61,29 +60,20 @@ class Renewal:
 
     def start(self) -> None:
         """Begin the inspections."""
-        self._schedule()
+        self._timer.set(CHECK_S, self._timer.repeat, CHECK_S, self._check)
 
     def stop(self) -> None:
         """Begin no further inspection or preparation."""
-        self._is_stopped = True
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-
-    def _schedule(self) -> None:
-        if not self._is_stopped:
-            self._timer = self._clock.callLater(CHECK_S, lambda: Deferred.fromCoroutine(self._check()))
+        self._timer.close()
 
     async def _check(self) -> None:
         try:
             found = await self._inspect()
         except START_FAULTS:  # the host has no thread or memory left, which says nothing about its files
             return
-        else:
-            self._record(found)
-            if self._is_due():
-                await self._try_to_renew()
-        finally:
-            self._schedule()
+        self._record(found)
+        if self._is_due():
+            await self._try_to_renew()
 
     def _record(self, found: Inspection) -> None:
         if found != self._last:
@@ -96,7 +86,7 @@ class Renewal:
 
     def _is_due(self) -> bool:
         is_needed = bool(self._last.change) and not self._last.awaits_repair
-        return is_needed and not self._is_stopped and self._clock.seconds() >= self._due_at
+        return is_needed and not self._timer.is_closed and self._clock.seconds() >= self._due_at
 
     async def _try_to_renew(self) -> None:
         change = self._last.change

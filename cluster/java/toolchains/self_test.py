@@ -49,7 +49,6 @@ class RetryRule:
         """Convert a failed test run into a fault: HostExhausted while the cause may be transient.
 
         Args:
-            run: the result of the test program.
             complaint: what the JVM wrote before it had the program.
             namespaces: whether namespaces are used, and may be the cause.
         """
@@ -83,12 +82,9 @@ async def run_self_test(
     the earlier attempts.
 
     Args:
-        pool: starts the program's JVM.
         compiler: not yet started.
-        key: of the program's JVM.
-        limits: the program's.
+        key, limits: of the program's JVM.
         prepare: makes or finds the files that JVMs start from.
-        retry_rule: see above.
         namespaces: whether namespaces are used, and may be the cause of a failure.
         concurrently: whether `prepare` runs during the compiler's warm-up, and not after it.
     """

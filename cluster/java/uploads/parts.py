@@ -29,13 +29,7 @@ class Missing(Exception):
 
 
 class Parts:
-    """The uploads of one job, which this worker has.
-
-    Args:
-        work: the job.
-        store: what is kept here.
-        sent: bytes that came with the job, by their hash.
-    """
+    """The uploads of one job, which this worker has: in the store, or by their hash in `sent`."""
 
     def __init__(self, work: JobRun, store: UploadStore, sent: dict[str, bytes]) -> None:
         self._work = work
@@ -47,12 +41,9 @@ class Parts:
 
     async def read(self, sha256: str) -> bytes:
         """Return the bytes with this hash; fails with Missing."""
-        data = self._sent.get(sha256)
-        if data is None:
-            data = await self._work.in_thread(self._store.read, sha256, self._work.tenant)
-        if data is None:
-            raise Missing(sha256)
-        return data
+        if sha256 in self._sent:
+            return self._sent[sha256]
+        return await self._work.in_thread(self.read_blocking, sha256)
 
     async def test(self, number: int, given: Input, case: TestCase) -> tuple[Input, TestCase]:
         """Return a test with the parts that were left out of it; fails with Missing."""

@@ -22,7 +22,6 @@ class FileCollection:
     """Holds the working directory of a JVM from before it gets its program until the files are read.
 
     Args:
-        reactor: has the threads.
         jvm: waits for its program, so its working directory is still the one that it was started in.
         wanted: the files to return.
         given: the files that the program starts with.

@@ -257,15 +257,8 @@ def program_flags(
 ) -> tuple[str, ...]:
     """Return the flags for a program's JVM.
 
-    Args:
-        limits: only the memory limit is used here; time, output and threads are watched from outside.
-        processors: the number that `availableProcessors` returns.
-        java: feature release of the JDK.
-        stack_bytes: stack of the main thread.
-        thread_stack_bytes: stack of other threads.
-        preview: whether the JVM runs classes that use preview features.
-        uses_c2: whether the optimizing JIT compiler is on.
-        has_screen: whether the program may open windows.
+    Of the limits, only that on memory is used here; time, output and threads are watched from outside.
+    `availableProcessors` returns `processors`. For the other arguments see `PoolKey`.
     """
     sizes = divide_memory(limits.memory_bytes)
     if has_screen:

@@ -12,10 +12,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 import attrs
 import msgspec
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.events import RunProgressed
 from cluster.limits import FRAME_MAX, PIECES_MAX
+from cluster.timer import Timer
 from cluster.wire.jobs import Compilation, LiveResults, Piece, Stream, UnitTest
 
 PAUSE_S = 0.05
@@ -64,7 +65,6 @@ class LiveOutput:
 
     def __init__(self, clock: IReactorTime, job: str, on_progress: OnProgress) -> None:
         """Send nothing yet; the first message follows the first change."""
-        self._clock = clock
         self._job = job
         self._on_progress = on_progress
         self._compilation: Compilation | None = None
@@ -72,8 +72,7 @@ class LiveOutput:
         self._runs: dict[int, _RunOutput] = {}
         self._listed: dict[str, int] = {}
         self._tests: deque[UnitTest] = deque()
-        self._timer: IDelayedCall | None = None
-        self._ended = False
+        self._timer = Timer(clock)
 
     def on_compiled(self, compilation: Compilation) -> None:
         """Report that the program is compiled and about to run."""
@@ -104,7 +103,7 @@ class LiveOutput:
 
     def on_change(self) -> None:
         """Send new output: at once if `PAUSE_S` have passed since the last message, else when they have."""
-        if self._timer is None and not self._ended:
+        if not self._timer.is_set and not self._timer.is_closed:
             self._send()
 
     def resend(self) -> None:
@@ -117,20 +116,16 @@ class LiveOutput:
 
     def end(self) -> None:
         """Stop sending; the job's result contains the rest."""
-        self._ended = True
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
-        self._timer = None
+        self._timer.close()
 
     def _send(self) -> None:
-        self._timer = None
         compilation = None if self._is_compilation_sent else self._compilation
         pieces = self._take_pieces()
         results = self._take_results()
         if compilation is None and not pieces and results is None:
             return
         self._is_compilation_sent = self._compilation is not None
-        self._timer = self._clock.callLater(PAUSE_S, self._send)
+        self._timer.set(PAUSE_S, self._send)
         self._on_progress(RunProgressed(self._job, compilation, pieces, results=results))
 
     def _take_results(self) -> LiveResults | None:

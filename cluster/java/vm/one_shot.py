@@ -223,7 +223,6 @@ class OneShot:
     """A JVM that waits for one program and runs it.
 
     Args:
-        clock: for deadlines.
         jvm: a process that was just started; its `on_data` is replaced.
         warmup: its steps; by default those that every JVM has.
         on_ready: called when the JVM has started, and after each warm-up step.

@@ -97,7 +97,6 @@ class RunnerPool:
     warm up only while the host is idle.
 
     Args:
-        clock: a reactor's timers.
         size: how many JVMs wait, beside those that `Demand` reserves for unit tests.
         default: the key for programs that ask for nothing special.
         cpu_s: the most CPU time that any program may have.
@@ -366,14 +365,11 @@ class RunnerPool:
         self._stopping = True
         if self._timer is not None and self._timer.active():
             self._timer.cancel()
-        endings: list[Deferred[Ending]] = []
-        for jvm, one_shot in list(self._live.items()):
-            ended: Deferred[Ending] = Deferred()
-            jvm.ended.addCallback(_forward_ending, ended)
-            endings.append(ended)
+        reaped = DeferredList([jvm.ended for jvm in self._live])
+        for one_shot in list(self._live.values()):
             one_shot.cancel()
         self._waiting.clear()
-        return DeferredList(endings).addCallback(lambda _: None)
+        return reaped.addCallback(lambda _: None)
 
     def snapshot(self) -> PoolSnapshot:
         """Return the figures for status and metrics."""
@@ -385,8 +381,3 @@ class RunnerPool:
             lost=self._lost,
             fully_warm=len(fully_warm),
         )
-
-
-def _forward_ending(ending: Ending, target: Deferred[Ending]) -> Ending:
-    target.callback(ending)
-    return ending

@@ -57,25 +57,18 @@ class PoolKey:
 
     @classmethod
     def of(cls, java: int, limits: Limits, options: Options, caps: Limits) -> PoolKey:
-        """Return the pool key that a program with these limits and options needs.
-
-        Args:
-            java: feature release of the JDK.
-            limits: the program's.
-            options: the program's.
-            caps: the highest limits.
-        """
+        """Return the pool key that a program with these limits and options needs on a JDK's release."""
+        stack_bytes = get_main_stack_bytes(options)
+        thread_stack_bytes = get_thread_stack_bytes(options)
         return cls(
             java=java,
             memory_bytes=limits.memory_bytes,
             tmp_bytes=limits.tmp_bytes,
             processes=limits.processes,
             preview=options.preview,
-            stack_bytes=get_main_stack_bytes(options),
-            stack_room=stack_room(
-                limits, max(get_main_stack_bytes(options), get_thread_stack_bytes(options)), caps
-            ),
-            thread_stack_bytes=get_thread_stack_bytes(options),
+            stack_bytes=stack_bytes,
+            stack_room=stack_room(limits, max(stack_bytes, thread_stack_bytes), caps),
+            thread_stack_bytes=thread_stack_bytes,
             is_traced=options.trace is not None,
         )
 

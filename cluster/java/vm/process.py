@@ -90,11 +90,9 @@ def count_files(pid: int) -> int:
     """
     count = 0
     for directory in MEMORY_DIRECTORIES:
-        try:
+        with contextlib.suppress(OSError):
             statistics = os.statvfs(f"/proc/{pid}/root{directory}")
-        except OSError:
-            continue
-        count += statistics.f_files - statistics.f_ffree
+            count += statistics.f_files - statistics.f_ffree
     return count
 
 
@@ -241,10 +239,8 @@ class Jvm(ProcessProtocol):
 
     def _set_pid(self, pid: int) -> None:
         self.pid = pid
-        try:
+        with contextlib.suppress(OSError):
             self._pidfd = pidfd_open(pid)
-        except OSError:
-            self._pidfd = -1
         if self._is_kill_pending:
             self.kill()
         elif self.confinement is not None and self.confined:

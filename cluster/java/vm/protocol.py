@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import enum
 import struct
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import TypeVar
 
 import attrs
 import msgspec
@@ -33,6 +34,8 @@ from cluster.wire.jobs import (
 )
 from cluster.wire.uses import ApiRemark, ApiRemarkKind, ApiUse, UseReport, UseSearch
 
+T = TypeVar("T")
+
 RESPONSE_BYTES_MAX = 32 * MIB
 """Maximum bytes of one compilation's response; the compiler itself stops at 24 MiB of classes."""
 NONCE_BYTES = 16
@@ -48,7 +51,7 @@ WARM_TESTS_ORDER = b"u"
 SHARE_ORDER = b"s"
 """Order to a waiting launcher: read a program, and then any number of its tests."""
 REPORTS_HALT = b"\x01"
-"""The payload of an exit record in a JVM that also sends halt records, thanks to `shutdown_patch.py`."""
+"""The payload of an exit record in a JVM that also sends halt records, thanks to `patches.py`."""
 _LENGTH_BYTES = 4
 _NO_TESTS = -1
 """In place of the number of the unit tests' own sources."""
@@ -96,6 +99,10 @@ class Cursor:
     def read_number(self) -> int:
         """Read an unsigned number."""
         return int.from_bytes(self.take(4), "big")
+
+    def read_list(self, read: Callable[[], T]) -> tuple[T, ...]:
+        """Read a count, and so many items."""
+        return tuple(read() for _ in range(self.read_number()))
 
     def read_bytes(self) -> bytes:
         """Read a length, and so many bytes."""
@@ -249,69 +256,55 @@ def _encode_texts(names: Sequence[str]) -> bytes:
     return struct.pack(">I", len(names)) + b"".join(map(_encode_text, names))
 
 
+def _encode_named(entries: Collection[tuple[str, bytes]]) -> list[bytes]:
+    """Return the parts of a list of classes or files."""
+    return [
+        struct.pack(">I", len(entries)),
+        *(_encode_text(name) + _encode_bytes(data) for name, data in entries),
+    ]
+
+
 def encode_request(number: int, sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> bytes:
     """Encode a request to the compiler, with its length.
 
     A byte order mark, which some editors put before a text, is removed: javac would refuse it.
     """
+    further = options if isinstance(options, CompilerOptions) else CompilerOptions()
+    support = further.support or Support()
+    search = options.uses or UseSearch(())
     parts = [
         struct.pack(">II???", number, options.release, options.preview, options.parameters, options.werror),
         struct.pack("?", options.trace is not None),
-    ]
-    parts += [
         _encode_texts(options.libraries),
         _encode_texts([name for name in options.lint if name in LINTS]),
-    ]
-    compiler_options = options if isinstance(options, CompilerOptions) else CompilerOptions()
-    support = compiler_options.support
-    parts.append(_encode_texts(compiler_options.exports))
-    parts.append(struct.pack(">i", compiler_options.own))
-    parts.append(
-        struct.pack(">i", -1)
-        if compiler_options.submitted is None
-        else _encode_texts(compiler_options.submitted)
-    )
-    parts += [
-        struct.pack("?", compiler_options.protected),
-        _encode_texts(compiler_options.helpers),
-        _encode_text(compiler_options.trusted_key),
-    ]
-    parts.append(struct.pack(">I", len(compiler_options.forbidden)))
-    for uses in compiler_options.forbidden:
-        parts += [struct.pack(">I", len(uses)), *map(_encode_forbidden_use, uses)]
-    search = options.uses or UseSearch(())
-    parts += [
+        _encode_texts(further.exports),
+        struct.pack(">i", further.own),
+        struct.pack(">i", -1) if further.submitted is None else _encode_texts(further.submitted),
+        struct.pack("?", further.protected),
+        _encode_texts(further.helpers),
+        _encode_text(further.trusted_key),
+        struct.pack(">I", len(further.forbidden)),
+        *(struct.pack(">I", len(uses)) + b"".join(map(_encode_use, uses)) for uses in further.forbidden),
         _encode_texts(search.apis),
         _encode_texts(search.provided),
         struct.pack("?", search.check_names),
+        *_encode_sources(sources),
+        *_encode_sources(support.sources),
+        *_encode_named([(file.name, file.data) for file in support.binaries]),
+        struct.pack(">I", len(jar_files(support))),
+        *(_encode_text(text) for jar in jar_files(support) for text in (jar.name, jar.key, jar.path)),
     ]
-    parts.append(struct.pack(">I", len(sources)))
-    parts.extend(map(_encode_source, sources))
-    beside = support or Support()
-    parts.append(struct.pack(">I", len(beside.sources)))
-    parts.extend(map(_encode_source, beside.sources))
-    parts.append(struct.pack(">I", len(beside.binaries)))
-    parts.extend(_encode_text(file.name) + _encode_bytes(file.data) for file in beside.binaries)
-    parts.append(struct.pack(">I", len(jar_files(support))))
-    parts.extend(
-        _encode_text(jar.name) + _encode_text(jar.key) + _encode_text(jar.path) for jar in jar_files(support)
-    )
     return _encode_bytes(b"".join(parts))
 
 
-def _encode_forbidden_use(use: ForbiddenUse) -> bytes:
-    place = struct.pack(">II", use.source, use.line)
-    return (
-        _encode_text(use.extent)
-        + place
-        + _encode_text(use.method)
-        + _encode_text(use.name)
-        + _encode_text(use.message)
-    )
+def _encode_use(use: ForbiddenUse) -> bytes:
+    texts = map(_encode_text, (use.method, use.name, use.message))
+    return _encode_text(use.extent) + struct.pack(">II", use.source, use.line) + b"".join(texts)
 
 
-def _encode_source(source: Source) -> bytes:
-    return _encode_text(source.name) + _encode_text(source.text.removeprefix("\ufeff"))
+def _encode_sources(sources: Sequence[Source]) -> list[bytes]:
+    texts = (text for source in sources for text in (source.name, source.text.removeprefix("\ufeff")))
+    return [struct.pack(">I", len(sources)), *map(_encode_text, texts)]
 
 
 def decode_response(data: bytes) -> CompilerResponse:
@@ -321,41 +314,27 @@ def decode_response(data: bytes) -> CompilerResponse:
         RemoteProtocolError: the bytes are not a valid response.
     """
     cursor = Cursor(data)
+    text = cursor.read_text
     number = cursor.read_number()
     status = cursor.take(1)[0]
-    crash = cursor.read_text()
+    crash = text()
     if status > CRASHED:
         raise RemoteProtocolError("bad_status")
-    diagnostics = tuple(_read_diagnostic(cursor) for _ in range(cursor.read_number()))
-    text = cursor.read_text()
-    omitted = tuple(
-        Omission(cursor.read_text(), cursor.read_text(), cursor.read_text())
-        for _ in range(cursor.read_number())
-    )
-    replaced = tuple(cursor.read_text() for _ in range(cursor.read_number()))
-    classes = _read_classes(cursor)
-    beside = _read_classes(cursor)
     response = CompilerResponse(
         number=number,
         status=status,
         crash=crash,
-        diagnostics=diagnostics,
-        text=text,
-        classes=classes,
-        omitted=omitted,
-        replaced=replaced,
-        beside=beside,
+        diagnostics=cursor.read_list(lambda: _read_diagnostic(cursor)),
+        text=text(),
+        omitted=cursor.read_list(lambda: Omission(text(), text(), text())),
+        replaced=cursor.read_list(text),
+        classes=_read_classes(cursor),
+        beside=_read_classes(cursor),
     )
     if not cursor.is_at_end:
-        response.origins = {cursor.read_text(): cursor.read_number() for _ in range(cursor.read_number())}
-        response.declared = tuple(
-            DeclaredTest(cursor.read_text(), cursor.read_text(), tuple(cursor.read_text().split()))
-            for _ in range(cursor.read_number())
-        )
-        response.ties = tuple(
-            Tie(cursor.read_text(), cursor.read_text(), cursor.read_number(), cursor.read_text())
-            for _ in range(cursor.read_number())
-        )
+        response.origins = dict(cursor.read_list(lambda: (text(), cursor.read_number())))
+        response.declared = cursor.read_list(lambda: DeclaredTest(text(), text(), tuple(text().split())))
+        response.ties = cursor.read_list(lambda: Tie(text(), text(), cursor.read_number(), text()))
     if not cursor.is_at_end:
         response.uses = _read_use_report(cursor)
     return response
@@ -366,22 +345,11 @@ def _read_classes(cursor: Cursor) -> dict[str, bytes]:
 
 
 def _read_use_report(cursor: Cursor) -> UseReport:
+    text = cursor.read_text
     is_complete = bool(cursor.take(1)[0])
-    found = tuple(
-        ApiUse(
-            cursor.read_text(),
-            cursor.read_text(),
-            cursor.read_text(),
-            cursor.read_text(),
-            cursor.read_number(),
-        )
-        for _ in range(cursor.read_number())
-    )
+    found = cursor.read_list(lambda: ApiUse(text(), text(), text(), text(), cursor.read_number()))
     try:
-        remarks = tuple(
-            ApiRemark(cursor.read_text(), ApiRemarkKind(cursor.read_text()), cursor.read_text())
-            for _ in range(cursor.read_number())
-        )
+        remarks = cursor.read_list(lambda: ApiRemark(text(), ApiRemarkKind(text()), text()))
     except ValueError as error:
         raise RemoteProtocolError("bad_remark") from error
     return UseReport(found, is_complete, remarks)
@@ -429,8 +397,7 @@ def encode_opening(libraries: Sequence[str], driver: Mapping[str, bytes]) -> byt
         libraries: names of the libraries on the class path, or absolute paths of jars.
         driver: the classes that run tests with JUnit, by internal name.
     """
-    parts = [_encode_texts(libraries), struct.pack(">I", len(driver))]
-    parts.extend(_encode_text(name) + _encode_bytes(data) for name, data in driver.items())
+    parts = [_encode_texts(libraries), *_encode_named(driver.items())]
     return OPEN_ORDER + _encode_bytes(b"".join(parts))
 
 
@@ -439,7 +406,7 @@ def encode_task(
     kind: str,
     value_max: int,
     main_class: str,
-    args: Iterable[str],
+    args: Sequence[str],
     classes: Mapping[str, bytes],
     files: Sequence[DataFile] = (),
     options: Options = DEFAULT_OPTIONS,
@@ -462,7 +429,6 @@ def encode_task(
     Among `classes`, a name in `META-INF/` is the path of a resource.
     `has_screen`: the result of `encode_screen` follows.
     """
-    arguments = [_encode_text(argument) for argument in args]
     parts = [
         RUN_ORDER,
         nonces,
@@ -474,15 +440,12 @@ def encode_task(
         struct.pack(">q", -1 if options.seed is None else options.seed),
         struct.pack(">I", min(value_max, 2**31 - 1)),
         _encode_text(main_class),
-        struct.pack(">I", len(arguments)),
-        *arguments,
-        struct.pack(">I", len(classes)),
+        _encode_texts(args),
+        *_encode_named(classes.items()),
+        *_encode_named([(file.name, file.data) for file in files]),
+        _encode_bytes(marker),
+        struct.pack("??", reports_reads, stdin is not None),
     ]
-    for name, data in classes.items():
-        parts.append(_encode_text(name) + _encode_bytes(data))
-    parts.append(struct.pack(">I", len(files)))
-    parts.extend(_encode_text(file.name) + _encode_bytes(file.data) for file in files)
-    parts += [_encode_bytes(marker), struct.pack("??", reports_reads, stdin is not None)]
     if stdin is not None:
         parts += [struct.pack(">I", len(stdin)), stdin]
     parts.append(struct.pack("?", has_screen))
@@ -491,8 +454,7 @@ def encode_task(
 
 def encode_screen(toolkit: Mapping[str, bytes], *, is_live: bool) -> bytes:
     """Encode the end of a task with a screen. The toolkit's commands follow on the same descriptor."""
-    classes = (_encode_text(name) + _encode_bytes(data) for name, data in toolkit.items())
-    return struct.pack(">?I", is_live, len(toolkit)) + b"".join(classes)
+    return b"".join([struct.pack("?", is_live), *_encode_named(toolkit.items())])
 
 
 def encode_shared_program(
@@ -511,9 +473,8 @@ def encode_shared_program(
         struct.pack(">?II", options.assertions, output_max, stack_bytes),
         _encode_text(entry.main_class),
         _encode_texts([text for pair in options.properties for text in pair]),
-        struct.pack(">I", len(classes)),
+        *_encode_named(classes.items()),
     ]
-    parts.extend(_encode_text(name) + _encode_bytes(data) for name, data in classes.items())
     return b"".join(parts)
 
 

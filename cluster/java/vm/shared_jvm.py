@@ -11,7 +11,7 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import Deferred, succeed
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.errors import RemoteProtocolError
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
@@ -27,6 +27,7 @@ from cluster.java.vm.protocol import (
     encode_shared_test,
 )
 from cluster.limits import MIB, Limits
+from cluster.timer import Timer
 from cluster.wire.jobs import Input, Options, Run
 
 STREAM_BYTES_MAX = 4 * MIB
@@ -112,7 +113,6 @@ class SharedJvm:
     """Runs the tests of one program, one at a time.
 
     Args:
-        clock: for the limits.
         jvm: a launcher that waits for its program (`OneShot.detach`).
         task: the program; its input and its files are not used.
         allowance: of each test.
@@ -133,7 +133,7 @@ class SharedJvm:
         self._began_at = 0.0
         self._deadline = 0.0
         self._pending: Deferred[Run | None] | None = None
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self._killed = False
         self.test_cpu_s = 0.0
         self.has_refused = False
@@ -186,7 +186,7 @@ class SharedJvm:
 
     def _schedule_check(self) -> None:
         left_s = min(self._allowance.cpu_s - self.test_cpu_s, self._deadline - self._clock.seconds())
-        self._timer = self._clock.callLater(min(max(left_s, WATCH_S / 10), WATCH_S), self._check)
+        self._timer.set(min(max(left_s, WATCH_S / 10), WATCH_S), self._check)
 
     def _check(self) -> None:
         if self._check_allowance():
@@ -244,8 +244,7 @@ class SharedJvm:
         return ending
 
     def _finish(self, run: Run | None) -> None:
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
         pending = self._pending
         self._pending = None
         if pending is not None:

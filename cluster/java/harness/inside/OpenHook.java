@@ -10,7 +10,7 @@ import jdk.internal.access.SharedSecrets;
 import sun.nio.ch.FileKey;
 
 /**
- * Lets the driver of unit tests refuse a file that was just opened. {@code open_patches.py} inserts the calls.
+ * Lets the driver of unit tests refuse a file that was just opened. {@code patches.py} inserts the calls.
  *
  * <p>The check takes the open file and not its path, which has many spellings, and whose meaning another thread can change.
  */

@@ -4,7 +4,7 @@ import jdk.internal.vm.annotation.Hidden;
 
 /**
  * Reports that the program itself ends the JVM with exit code 137, which bubblewrap also returns for SIGKILL. The
- * patched class {@code java.lang.Shutdown} calls it ({@code shutdown_patch.py}).
+ * patched class {@code java.lang.Shutdown} calls it ({@code patches.py}).
  *
  * <p>The heap may be full at that time, so nothing here allocates.
  */

@@ -8,7 +8,7 @@ import jdk.internal.vm.annotation.Stable;
 
 /**
  * Detects that the JDK uses an identity hash code for a program: in a hash table, a combined hash code or a
- * {@code toString}. The patched classes of the JDK call it ({@code hash_patches.py}), and get their codes unchanged.
+ * {@code toString}. The patched classes of the JDK call it ({@code patches.py}), and get their codes unchanged.
  *
  * <p>Every JVM loads this class with its first {@code HashMap}, so it has no static initialiser.
  */

@@ -4,7 +4,7 @@ import java.util.Random;
 
 /**
  * Derives the JDK's random numbers from a request's seed. The patched generators pass the values from which they start
- * through this class ({@code seed_patches.py}); without a seed, they get them back unchanged.
+ * through this class ({@code patches.py}); without a seed, they get them back unchanged.
  */
 public final class Seeds {
     /** The constants of SplitMix64. */

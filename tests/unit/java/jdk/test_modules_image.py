@@ -32,9 +32,9 @@ def kit(tmp_path: Path) -> Jdk:
 def made(kit: Jdk, directory: Path, monkeypatch: pytest.MonkeyPatch) -> Artifact:
     """Return an image as if this JDK's own tools had made it."""
 
-    def make(_jdk: Jdk, path: Path) -> bool:
-        path.write_bytes(b"image")
-        return True
+    def make(_jdk: Jdk, work: Path) -> Path:
+        (work / "modules").write_bytes(b"image")
+        return work / "modules"
 
     with monkeypatch.context() as patch:
         patch.setattr("cluster.java.jdk.modules_image._make", make)

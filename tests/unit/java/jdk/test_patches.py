@@ -6,10 +6,11 @@ import subprocess
 
 import pytest
 
-from cluster.java.compile.bytecode import CannotInsert
 from cluster.java.jdk.find import find
 from cluster.java.jdk.modules_image import modules_of
-from cluster.java.jdk.shutdown_patch import SHUTDOWN_CLASS, patch_shutdown
+from cluster.java.jdk.patches import patch_classes
+
+SHUTDOWN_CLASS = "java/lang/Shutdown.class"
 
 pytestmark = pytest.mark.exhaustive
 
@@ -26,10 +27,9 @@ def shutdown_class(tmp_path_factory):
 
 
 def test_the_jdks_class_is_patched(shutdown_class):
-    assert b"HaltReport" in patch_shutdown(shutdown_class)
+    assert b"HaltReport" in patch_classes({SHUTDOWN_CLASS: shutdown_class})[SHUTDOWN_CLASS]
 
 
 @pytest.mark.parametrize("method", [b"halt0", b"runHooks"])
 def test_a_class_that_lacks_one_of_the_calls_is_not_patched(shutdown_class, method):
-    with pytest.raises(CannotInsert):
-        patch_shutdown(shutdown_class.replace(method, method.upper()))
+    assert patch_classes({SHUTDOWN_CLASS: shutdown_class.replace(method, method.upper())}) == {}
