@@ -225,7 +225,6 @@ def drop_written(
 
 
 def remove_extension(name: str) -> str:
-    """Return a path without the extension of its file."""
     return posixpath.splitext(name)[0]
 
 

@@ -51,7 +51,6 @@ def read_intellij(folder: Path) -> DeclaredLayout | None:
 
 
 def find_intellij_modules(folder: Path) -> list[Path]:
-    """Return the module files of a project."""
     return sorted(
         file for each in filter(is_readable, (folder, folder / ".idea")) for file in each.glob("*.iml")
     )

@@ -44,7 +44,6 @@ class ReportSuite:
 
 
 def encode_suite(suite: ReportSuite) -> bytes:
-    """Return a document with one suite."""
     return _encode(_create_suite(suite))
 
 

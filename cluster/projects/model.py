@@ -21,12 +21,12 @@ from cluster.projects.layout import (
 )
 from cluster.projects.recognition import is_project_folder, read_layout
 from cluster.source.declarations import read_declarations
+from cluster.source.java_text import DESCRIPTORS
 from cluster.text_files import decode_source
 
 FILES_MAX = 50_000
 """Files of a project, with its build output."""
 
-_DESCRIPTORS = ("module-info.java", "package-info.java")
 _GENERATED = (".class", ".ctxt", ".iml", "package.bluej", "~")
 _MODULE_DEPTH_MAX = 2
 
@@ -37,7 +37,6 @@ class Module(msgspec.Struct, frozen=True):
     Attributes:
         folder: its working directory; empty, or with a slash at the end.
         sources: the code under test.
-        tests: tests and their utilities.
         resources, test_resources: paths by their names on the class path.
         data: all other files, documents included.
         build_file: the POM or Gradle script with its dependencies; empty if there is none.
@@ -169,7 +168,7 @@ def _read_module(folder: Path, layout: Layout, module: str, paths: list[str]) ->
     java = [path for path in paths if path.endswith(".java") and not layout.is_resource(path)]
     if layout.name != PLAIN and any(path.startswith(layout.main_roots) for path in java):
         java = [path for path in java if path.startswith((*layout.main_roots, *layout.test_roots))]
-    java = [path for path in java if path.rpartition("/")[2] not in _DESCRIPTORS]
+    java = [path for path in java if path.rpartition("/")[2] not in DESCRIPTORS]
     has_test_root = any(path.startswith(layout.test_roots) for path in java)
 
     def is_test(path: str) -> bool:

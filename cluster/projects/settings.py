@@ -114,7 +114,6 @@ class SettingsBuilder:
     _tags: dict[tuple[str, bool], list[str]] = attrs.Factory(dict)
 
     def update(self, **fields: object) -> None:
-        """Set fields of the settings."""
         self.settings = attrs.evolve(self.settings, **fields)  # type: ignore[arg-type]
 
     def skip(self, element: str) -> None:
@@ -172,7 +171,6 @@ class SettingsBuilder:
         self._tags.setdefault((element, exclude), []).extend(expressions)
 
     def finish(self) -> BuildSettings:
-        """Return the settings."""
         tags = []
         for (element, exclude), expressions in self._tags.items():
             expression = f"{'!' if exclude else ''}({' | '.join(f'({each})' for each in expressions)})"

@@ -18,25 +18,7 @@ from cluster.source.top_level_parts import (
     Part,
     split_parts,
 )
-from cluster.source.wrapped_source import (
-    LINE_END,
-    Copy,
-    Origin,
-    Section,
-    WrappedSource,
-    count_units,
-    join_sections,
-)
-
-__all__ = [
-    "LINE_END",
-    "Copy",
-    "Origin",
-    "WrappedSource",
-    "count_units",
-    "find_first_statement",
-    "wrap_statements",
-]
+from cluster.source.wrapped_source import LINE_END, Section, WrappedSource, join_sections
 
 _PACKAGES = """io math net nio.charset nio.file text time time.format time.temporal util util.concurrent
     util.concurrent.atomic util.concurrent.locks util.function util.regex util.stream"""

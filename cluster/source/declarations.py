@@ -94,11 +94,7 @@ def find_declared_types(source: str) -> set[str]:
 def find_qualified_names(source: str) -> set[str]:
     """Return the dotted names in the code of a source, with their prefixes of two to `_PARTS_MAX` parts."""
     whole_names = set(_QUALIFIED_NAME.findall(strip_code(source)))
-    names: set[str] = set()
-    for name in whole_names:
-        parts = name.split(".")
-        names.update(list_prefixes(parts[:_PARTS_MAX]))
-    return names
+    return {prefix for name in whole_names for prefix in list_prefixes(name.split(".")[:_PARTS_MAX])}
 
 
 def has_type(source: str) -> bool:
@@ -125,7 +121,6 @@ def has_top_level_main(source: str) -> bool:
 
 
 def read_declarations(source: str) -> Declarations:
-    """Read the top-level declarations of a source."""
     code = strip_code(source)
     types = []
     public = ""
@@ -166,7 +161,4 @@ def _read_package(code: str) -> str:
 
 def list_classes(sources: Iterable[str]) -> set[str]:
     """Return the qualified names of the top-level types of some sources."""
-    names: set[str] = set()
-    for source in sources:
-        names |= read_declarations(source).names()
-    return names
+    return {name for source in sources for name in read_declarations(source).names()}

@@ -13,7 +13,7 @@ import attrs
 from cluster.source.declarations import unqualify
 from cluster.source.edits import Edit, apply_edits
 from cluster.source.java_text import find_constants, find_imports
-from cluster.source.junit_source import DeclaredTest, Outline, uses_jupiter
+from cluster.source.junit_source import DeclaredTest, Outline, Selection, uses_jupiter
 from cluster.source.lexer import blank_range, mask_code, strip_code
 from cluster.source.members import Member, find_annotation_spans
 
@@ -43,16 +43,7 @@ class TaggedTest:
         return f"{unqualify(self.test_class)}.{self.method}"
 
 
-@attrs.frozen
-class _Selection:
-    """The declarations of some tests: their methods, and their outermost classes."""
-
-    methods: set[Member] = attrs.Factory(set)
-    classes: set[Member] = attrs.Factory(set)
-
-
 def list_tagged_tests(sources: Mapping[str, str]) -> list[TaggedTest]:
-    """Return the tests of some sources."""
     outline = Outline(sources.values())
     reader = _TagReader(sources, outline)
     return [reader.describe(test) for test in outline.list_tests()]
@@ -65,13 +56,13 @@ def deselect_tests(sources: Mapping[str, str], is_excluded: Callable[[TaggedTest
     """
     outline = Outline(sources.values())
     reader = _TagReader(sources, outline)
-    included = _Selection()
-    excluded = _Selection()
+    included = Selection()
+    excluded = Selection()
     for test in outline.list_tests():
         selection = excluded if is_excluded(reader.describe(test)) else included
         selection.methods.update(outline.find_methods(test.test_class, test.method, test.parameters))
         selection.classes.add(outline.find_outermost(test.test_class))
-    disabled = _Selection(
+    disabled = Selection(
         methods=excluded.methods - included.methods,
         classes=_drop_instantiated(excluded.classes - included.classes, sources.values()),
     )
@@ -83,13 +74,11 @@ def deselect_tests(sources: Mapping[str, str], is_excluded: Callable[[TaggedTest
 
 def _drop_instantiated(classes: Collection[Member], sources: Iterable[str]) -> set[Member]:
     """Return the classes that can become abstract: `new` would no longer compile for the others."""
-    instantiated: set[str] = set()
-    for source in sources:
-        instantiated.update(_CREATION.findall(strip_code(source)))
+    instantiated = {name for source in sources for name in _CREATION.findall(strip_code(source))}
     return {test_class for test_class in classes if instantiated.isdisjoint(test_class.names)}
 
 
-def _disable(source: str, members: Iterable[Member], disabled: _Selection) -> str:
+def _disable(source: str, members: Iterable[Member], disabled: Selection) -> str:
     """Hide tests from JUnit: methods lose their annotations, and classes become abstract."""
     code = mask_code(source)
     edits = []

@@ -7,10 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 
-import attrs
-
 from cluster.source.java_text import find_words
-from cluster.source.junit_source import Outline
+from cluster.source.junit_source import Outline, Selection
 from cluster.source.lexer import blank_comments
 from cluster.source.members import Member
 from cluster.source.used_members import blank_members, select_used
@@ -19,14 +17,6 @@ Signature = tuple[str, str, int]
 """A test: the class that runs it, its method, and the number of parameters."""
 
 _CALLED_IMPLICITLY = frozenset({"setUp", "tearDown", "suite", "toString", "equals", "hashCode"})
-
-
-@attrs.frozen
-class _Selection:
-    """The declarations of some tests: their methods, and the types that their classes consist of."""
-
-    methods: set[Member] = attrs.Factory(set)
-    classes: set[Member] = attrs.Factory(set)
 
 
 def blank_hidden_tests(
@@ -46,17 +36,17 @@ def blank_hidden_tests(
     return blanked
 
 
-def _select_visible(outline: Outline, visible: Collection[Signature]) -> _Selection:
-    shown = _Selection()
+def _select_visible(outline: Outline, visible: Collection[Signature]) -> Selection:
+    shown = Selection()
     for test_class, method, parameters in visible:
         shown.classes.update(outline.find_classes(test_class))
         shown.methods.update(outline.find_methods(test_class, method, parameters))
     return shown
 
 
-def _select_secret(outline: Outline, hidden: Collection[Signature], shown: _Selection) -> _Selection:
+def _select_secret(outline: Outline, hidden: Collection[Signature], shown: Selection) -> Selection:
     """Return the methods that must go, and the classes that only hidden tests consist of."""
-    secret = _Selection()
+    secret = Selection()
     for test_class, method, parameters in hidden:
         own_classes = outline.find_classes(test_class) - shown.classes
         methods = set(outline.find_methods(test_class, method, parameters))
@@ -77,7 +67,7 @@ def _index_words(texts: Iterable[str], outline: Outline) -> dict[Member, set[str
     return words
 
 
-def _find_kept(words: Mapping[Member, set[str]], shown: _Selection, secret: _Selection) -> set[Member]:
+def _find_kept(words: Mapping[Member, set[str]], shown: Selection, secret: Selection) -> set[Member]:
     """Return the members that students see.
 
     A helper goes if it loses its last user with the hidden tests. A helper that never had a user stays, and
@@ -90,7 +80,7 @@ def _find_kept(words: Mapping[Member, set[str]], shown: _Selection, secret: _Sel
     return select_used(words, optional=secret_helpers | secret.classes, removed=secret.methods)
 
 
-def _find_helpers(members: Iterable[Member], shown: _Selection, secret: _Selection) -> set[Member]:
+def _find_helpers(members: Iterable[Member], shown: Selection, secret: Selection) -> set[Member]:
     """Return the imports, top-level types and members of test classes that matter only if code names them."""
     test_classes = shown.classes | secret.classes
     test_methods = shown.methods | secret.methods

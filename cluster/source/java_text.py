@@ -28,7 +28,6 @@ _HEADER = re.compile(r"(?<![\w$])(?:import|package)\s[\w$.*\s]++;")
 
 
 def is_source(name: str) -> bool:
-    """Tell whether a file is a Java source, by its name."""
     return name.lower().endswith(_ENDINGS)
 
 
@@ -40,9 +39,7 @@ def stem_of(name: str) -> str:
 def expected_path(declarations: Declarations, file: str) -> str:
     """Return the name that the compiler expects for a source, such as `shop/Cart.java`.
 
-    Args:
-        declarations: those of the source.
-        file: the name of its file, which is kept if there is no public type and the name is valid.
+    The name of its file is kept if there is no public type and the name is valid.
     """
     stem = stem_of(file.rpartition("/")[2])
     if declarations.public:
@@ -58,7 +55,6 @@ def find_words(source: str) -> set[str]:
 
 
 def find_literals(source: str) -> set[str]:
-    """Return the contents of a source's string literals."""
     return {token.text.strip('"') for token in scan_tokens(source) if token.text.startswith('"')}
 
 

@@ -13,25 +13,9 @@ import attrs
 
 from cluster.source.java_text import find_imports, find_words
 from cluster.source.junit_marks import JUNIT3_CLASS, JUNIT3_PREFIX, TEST_MARKS
-from cluster.source.members import (
-    Annotation,
-    DeclaredMethod,
-    DeclaredType,
-    Member,
-    find_annotation_spans,
-    parse_members,
-)
-
-__all__ = [
-    "Annotation",
-    "DeclaredTest",
-    "Member",
-    "Outline",
-    "declares_tests",
-    "find_annotation_spans",
-    "find_tests",
-    "uses_jupiter",
-]
+from cluster.source.members import Annotation, DeclaredMethod, DeclaredType, parse_members
+from cluster.source.members import Member as Member
+from cluster.source.usage import find_closure
 
 _SUITE_MARKS = frozenset({"Suite", "SuiteClasses"})
 _INHERITED_MAX = 10_000
@@ -67,6 +51,14 @@ class DeclaredTest:
             if annotation.name in names:
                 return annotation
         return None
+
+
+@attrs.frozen
+class Selection:
+    """The declarations of some tests: their methods, and classes around them."""
+
+    methods: set[Member] = attrs.Factory(set)
+    classes: set[Member] = attrs.Factory(set)
 
 
 @attrs.frozen
@@ -157,10 +149,8 @@ class Outline:
 
     def find_supertypes(self, name: str) -> list[str]:
         """Return the binary names of the types with this simple name, and of their supertypes."""
-        types = []
-        for named_type in self._types_by_name.get(name, ()):
-            types += self._find_hierarchy(named_type)
-        return [java_type.binary_name for java_type in types]
+        named_types = self._types_by_name.get(name, ())
+        return [each.binary_name for named in named_types for each in self._find_hierarchy(named)]
 
     def find_outermost(self, test_class: str) -> Member:
         """Return the declaration of a test class, or of the class in which it is `@Nested`."""
@@ -256,30 +246,25 @@ class Outline:
 
     def _find_meta_annotations(self, annotations: Iterable[Annotation]) -> list[Annotation]:
         """Return the annotations on the types of these annotations, and so on, breadth first."""
-        meta_annotations: list[Annotation] = []
-        expanded_names = set()
-        queue = deque(annotations)
-        while queue:
-            name = queue.popleft().name
-            if name in expanded_names:
-                continue
-            expanded_names.add(name)
-            for java_type in self._types_by_name.get(name, ()):
-                if java_type.is_annotation:
-                    meta_annotations.extend(java_type.annotations)
-                    queue.extend(java_type.annotations)
-        return meta_annotations
+        found: list[Annotation] = []
+
+        def expand(name: str) -> list[str]:
+            own = _collect_annotations(
+                each for each in self._types_by_name.get(name, ()) if each.is_annotation
+            )
+            found.extend(own)
+            return [annotation.name for annotation in own]
+
+        find_closure((annotation.name for annotation in annotations), expand)
+        return found
 
     def _find_hierarchy(self, java_type: DeclaredType) -> list[DeclaredType]:
         """Return a type, then those of its supertypes that the sources declare, breadth first."""
         hierarchy = [java_type]
-        queue = deque(hierarchy)
-        while queue:
-            subtype = queue.popleft()
+        for subtype in hierarchy:  # which grows meanwhile
             for name in subtype.supertypes:
                 if supertype := self._resolve_type(name, subtype.package, excluded=hierarchy):
                     hierarchy.append(supertype)
-                    queue.append(supertype)
         return hierarchy
 
     def _resolve_type(
@@ -346,10 +331,7 @@ def _has_annotation(annotations: Iterable[Annotation], names: Collection[str]) -
 
 
 def _collect_annotations(types: Iterable[DeclaredType]) -> list[Annotation]:
-    annotations: list[Annotation] = []
-    for java_type in types:
-        annotations += java_type.annotations
-    return annotations
+    return [annotation for java_type in types for annotation in java_type.annotations]
 
 
 def _list_with_owners(member: Member | None) -> Iterator[Member]:

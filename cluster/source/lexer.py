@@ -56,7 +56,6 @@ class Token(NamedTuple):
 
     @property
     def is_comment(self) -> bool:
-        """Whether it is a comment."""
         return self.text.startswith(_COMMENT_STARTS)
 
 
@@ -100,7 +99,6 @@ def blank_comments(source: str) -> str:
 
 
 def blank_range(source: str, start: int, end: int) -> Edit:
-    """Return the edit that blanks a range of a source."""
     return Edit(start, end, blank(source[start:end]))
 
 

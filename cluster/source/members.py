@@ -40,7 +40,6 @@ class Member:
     Attributes:
         start, end: its offsets in the source, with its annotations.
         header_end: where a type's body begins; `end` for other members.
-        owner: the type that declares it.
         names: what it declares; nothing for a constructor, an initialiser or an import with `*`.
         is_plain: it has a name, and no annotation by which a framework could find it.
         parameters: their number, if it is a method.

@@ -114,7 +114,6 @@ class TextFlow:
         self._connect_undeclared_names()
 
     def connect(self, origin: Node, target: Node) -> None:
-        """Add an edge."""
         self._origins[target].append(origin)
 
     def find_origins(self, targets: Iterable[Node]) -> set[Node]:

@@ -102,13 +102,8 @@ def _list_shared_timeouts(
     call_timeouts: Mapping[Member, list[float]], test_methods: Sequence[Sequence[Member]]
 ) -> list[float]:
     """Return the timeouts outside of tests: any test may reach a rule or a helper method."""
-    helpers = set(call_timeouts)
-    for methods in test_methods:
-        helpers.difference_update(methods)
-    timeouts = []
-    for helper in helpers:
-        timeouts += call_timeouts[helper]
-    return timeouts
+    helpers = set(call_timeouts).difference(*test_methods)
+    return [seconds for helper in helpers for seconds in call_timeouts[helper]]
 
 
 def _sum_body_timeouts(call_timeouts: Mapping[Member, list[float]], methods: Sequence[Member]) -> float:

@@ -98,7 +98,6 @@ class Part:
 
     @property
     def is_class_or_method(self) -> bool:
-        """Whether it declares a type or a method."""
         return self.kind in {Kind.CLASS, Kind.METHOD}
 
     @property

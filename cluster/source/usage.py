@@ -6,7 +6,6 @@ callers that read a source only when the code names it.
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Set
 from typing import Generic, TypeVar
 
@@ -26,13 +25,11 @@ def find_closure(roots: Iterable[K], list_used: Callable[[K], Iterable[K]]) -> l
     """Return the roots and all that they use, the nearest first. `list_used` is called once for each."""
     found = list(dict.fromkeys(roots))
     seen = set(found)
-    queue = deque(found)
-    while queue:
-        for used in list_used(queue.popleft()):
+    for user in found:  # which grows meanwhile
+        for used in list_used(user):
             if used not in seen:
                 seen.add(used)
                 found.append(used)
-                queue.append(used)
     return found
 
 

@@ -111,7 +111,6 @@ class Section:
 
 
 def join_sections(sections: Iterable[Section]) -> WrappedSource:
-    """Return the source that consists of these sections."""
     text = ""
     origins = [Origin(1, 0)]  # each line begins with its line feed, so the first is empty
     copies: list[Copy] = []

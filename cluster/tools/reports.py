@@ -109,7 +109,6 @@ def describe_machine(report: Measured) -> str:
 
 
 def format_json(report: object) -> str:
-    """Format a report as indented JSON."""
     return msgspec.json.format(msgspec.json.encode(report)).decode()
 
 

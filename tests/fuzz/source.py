@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.gateway.hints.javac_errors import explain_first_error
 from cluster.gateway.parsing.lost_line_ends import hint_for
-from cluster.source.bare_statements import LINE_END, find_first_statement, wrap_statements
+from cluster.source.bare_statements import find_first_statement, wrap_statements
 from cluster.source.declarations import has_top_level_main, read_declarations
 from cluster.source.flattening import flatten
 from cluster.source.hidden_tests import blank_hidden_tests
@@ -14,6 +14,7 @@ from cluster.source.lexer import mask_code, normalize, strip_code, strip_comment
 from cluster.source.path_texts import find_path_texts
 from cluster.source.plain_classes import list_plain_classes
 from cluster.source.tested_files import sort_test_texts
+from cluster.source.wrapped_source import LINE_END
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies

@@ -14,15 +14,9 @@ from msgspec.structs import replace
 from cluster.api.compile_only import COMPILE_ONLY_FILE
 from cluster.java.compile.line_numbers import renumber_lines
 from cluster.java.vm.protocol import CompilerResponse
-from cluster.source.bare_statements import (
-    LINE_END,
-    Origin,
-    WrappedSource,
-    count_units,
-    find_first_statement,
-    wrap_statements,
-)
+from cluster.source.bare_statements import find_first_statement, wrap_statements
 from cluster.source.declarations import find_identifiers, has_entry_point, is_class_name, read_declarations
+from cluster.source.wrapped_source import LINE_END, Origin, WrappedSource, count_units
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import Compilation, Diagnostic, Program, Source
 from cluster.wire.queries import Cursor, QueryResult, RangeDiagnostic

@@ -61,7 +61,6 @@ class CpuBudget:
         return account
 
     def close(self, account: CpuAccount) -> None:
-        """Remove an account."""
         self._tenants[account.tenant].remove(account)
         if not self._tenants[account.tenant]:
             del self._tenants[account.tenant]

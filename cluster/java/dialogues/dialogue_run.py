@@ -51,7 +51,6 @@ class DialogueRun:
     """The runs of one interactive job.
 
     Args:
-        tell: takes the reports.
         monitor: samples this run, and bounds it while it is parked.
         on_parked: called with True when the slot is released, and with False when it is held again.
 

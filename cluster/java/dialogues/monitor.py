@@ -76,7 +76,6 @@ class DialogueMonitor:
             self._timer.cancel()
 
     def snapshot(self) -> DialogueFigures:
-        """Return figures for metrics."""
         footprints = [run.footprint for run in self._runs if run.footprint is not None]
         return DialogueFigures(len(footprints), sum(one.memory_bytes for one in footprints), dict(self.ended))
 

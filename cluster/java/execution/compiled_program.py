@@ -46,8 +46,6 @@ _SEARCHED_BYTES_MAX = MIB
 
 @attrs.frozen
 class CompiledProgram:
-    """A compiled program."""
-
     compilation: Compilation
     classes: Mapping[str, bytes]
     display_mode: DisplayMode = DisplayMode.HEADLESS

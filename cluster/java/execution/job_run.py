@@ -108,7 +108,6 @@ class JobRun:
         program, toolchain: the job's program, and its JDK.
         budget: the time that it has lost.
         meter: measures its JVMs, with those of its helpers.
-        cancelled: whether `cancel` was called.
         had_neighbours: it was crowded by the runs of this host's other workers; see `SharedCpus`.
         repeats: how often such runs have starved the job before.
         dialogue: set for an interactive job; `progress` is its `reports`.
@@ -167,7 +166,6 @@ class JobRun:
 
     @property
     def job_id(self) -> str:
-        """The id of the job."""
         return self._job.id
 
     @property
@@ -191,7 +189,6 @@ class JobRun:
         return self.toolchain.sandbox.launch.has_image
 
     def pool_key(self, limits: Limits, options: Options) -> PoolKey:
-        """Return the pool key for a program with these limits and options."""
         if extra := measure_extra_tmp_bytes(self.program.sources):
             limits = msgspec.structs.replace(limits, tmp_bytes=limits.tmp_bytes + extra)
         key = PoolKey.of(self.toolchain.release, limits, options, self.caps)

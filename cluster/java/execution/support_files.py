@@ -12,7 +12,6 @@ from cluster.wire.jobs import DataFile, Options, Program, Support
 
 
 def build_compiler_options(program: Program) -> Options:
-    """Return the options that a program is compiled with."""
     if program.support is None:
         return program.options
     return CompilerOptions(**msgspec.structs.asdict(program.options), support=program.support)

@@ -224,7 +224,6 @@ class _Found:
 
     Attributes:
         jars: its files, without links.
-        packages: packages with classes in them.
         digest: of the jars' names and contents.
         services: types that it has service providers for.
     """

@@ -30,7 +30,6 @@ class MemoryPlan:
 
     @property
     def slot_bytes(self) -> int:
-        """The needs of one slot."""
         return self.limits.memory_bytes + self.limits.tmp_bytes + SLOT_BYTES
 
     @property

@@ -3,7 +3,7 @@
 All artifacts lie in one directory. An artifact's name consists of its kind and a digest of all that it is
 made from, such as `image-59ba18e2b4902aa8.modules`. The checksum of its content is in a file beside it. Names
 that begin with `build-` belong to what is being made or removed. Nodes on one machine may share the
-directory.
+directory. The functions raise OSError if a file is missing, or if others could have changed an artifact.
 """
 
 from __future__ import annotations
@@ -25,6 +25,8 @@ from cluster.java.host.startup_steps import step
 
 State = tuple[int, int]
 """Size and modification time of a file of the host; they change when the file is replaced."""
+Origins = Mapping[Path, State | None]
+"""Files of the host from which something was prepared."""
 
 UNFINISHED = "build-"
 MAKING = {
@@ -72,11 +74,7 @@ def locked(directory: Path, name: str = _LOCK, *, wait: bool = True) -> Iterator
 
 
 def why_untrusted(path: Path) -> str:
-    """Say why another user could have changed a file or directory; empty if none could.
-
-    Raises:
-        OSError: the path does not exist.
-    """
+    """Say why another user could have changed a file or directory; empty if none could."""
     return _why_untrusted(path.stat())
 
 
@@ -103,14 +101,7 @@ class Artifact:
     """A cached file or directory that is not removed before `release`."""
 
     def __init__(self, path: Path, made_of: Mapping[Path, State] | None = None) -> None:
-        """Hold the artifact: no node removes one that is held.
-
-        Args:
-            made_of: files of the host that it is a copy of, with their states before it was made.
-
-        Raises:
-            OSError: the artifact does not exist, or another user could have changed it.
-        """
+        """Hold it, so that no node removes it. `made_of` has the states of its origins before it was made."""
         self.path = path
         self._made_of = made_of or {}
         self._files: list[Path] = []
@@ -165,12 +156,17 @@ def state(path: Path) -> State:
 
 
 def states(paths: Iterable[Path]) -> dict[Path, State]:
-    """Return the state of each file.
-
-    Raises:
-        OSError: one of them does not exist.
-    """
+    """Return the state of each file."""
     return {path: state(path) for path in paths}
+
+
+def read_origins(paths: Iterable[Path]) -> Origins:
+    """Like `states`, with None for a missing file."""
+    origins: dict[Path, State | None] = dict.fromkeys(paths)
+    for path in origins:
+        with suppress(OSError):
+            origins[path] = state(path)
+    return origins
 
 
 def hold(path: Path, made_of: Mapping[Path, State]) -> Artifact | None:
@@ -178,9 +174,6 @@ def hold(path: Path, made_of: Mapping[Path, State]) -> Artifact | None:
 
     Return None if the host was updated while the artifact was made: half of it may be of the new version, so
     it is removed. The caller must hold the directory's lock.
-
-    Raises:
-        OSError: the artifact does not exist, or another user could have changed it.
     """
     artifact = Artifact(path, made_of)
     if not artifact.fits():
@@ -225,7 +218,7 @@ def _work_directory(directory: Path, kind: str) -> Iterator[Path]:
     try:
         yield work
     finally:
-        _remove_tree(work)
+        remove_tree(work)
 
 
 def publish(made: Path, path: Path) -> None:
@@ -315,11 +308,7 @@ def forget_all(directory: Path) -> None:
 
 
 def discard(path: Path) -> bool:
-    """Remove an artifact and its CDS archives, unless it is held; return whether it was removed.
-
-    Raises:
-        OSError: the artifact does not exist, or can't be removed.
-    """
+    """Remove an artifact and its CDS archives, unless it is held; return whether it was removed."""
     held = os.open(path, os.O_RDONLY | os.O_CLOEXEC | os.O_NOFOLLOW)
     try:
         fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -342,10 +331,10 @@ def clear_unfinished(directory: Path, kind: str) -> None:
     The caller must hold the directory's lock, so that no node is still making it.
     """
     for left in directory.glob(f"{UNFINISHED}{kind}-*"):
-        _remove_tree(left)
+        remove_tree(left)
 
 
-def _remove_tree(tree: Path) -> None:
+def remove_tree(tree: Path) -> None:
     """Remove what can be removed, also the directories of jar caches, which their owner can't list."""
     for parent, directories, _files in os.walk(tree):
         for directory in (Path(parent, name) for name in directories):

@@ -55,7 +55,6 @@ class CacheDirectories:
 
     Args:
         own: the node's own directory, which is made when it is needed.
-        use_user_cache: whether to prefer the user's cache.
     """
 
     _log = Logger()

@@ -9,7 +9,6 @@ from pathlib import Path
 
 import attrs
 
-from cluster.java.jdk import compiler_archive
 from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.training import MAIN_CLASS, SHAPES, write_shapes
 from cluster.wire.runtimes import feature_release
@@ -141,7 +140,7 @@ def compile_parts(jdk: Jdk, work: Path, limit_s: float, warnings: Sequence[str] 
         [
             str(jdk.java),
             *QUICK,
-            compiler_archive.flag(archive),
+            f"-XX:ArchiveClassesAtExit={archive}",
             "modules/Build.java",
             *(f"{part}.txt" for part in parts),
         ],

@@ -1,4 +1,4 @@
-"""Finds a JDK on the host."""
+"""Finds a JDK on the host. The functions raise EnvironmentFault if it is missing or unusable."""
 
 from __future__ import annotations
 
@@ -34,7 +34,6 @@ class Jdk:
 
     Attributes:
         home: its directory, without symbolic links.
-        version: such as `17.0.15`.
         view: files and directories outside `home` that it needs: shared libraries and its configuration.
     """
 
@@ -72,9 +71,6 @@ def in_order(java: JavaSettings) -> tuple[Jdk, tuple[str, ...]]:
 
     The first one is that of `java.default` if the worker has it, because most programs need it; otherwise
     that of `java.home`.
-
-    Raises:
-        EnvironmentFault: see `find`.
     """
     own = find_own(java)
     if java.default in {0, feature_release(own.version)}:
@@ -91,11 +87,7 @@ def in_order(java: JavaSettings) -> tuple[Jdk, tuple[str, ...]]:
 
 
 def find_own(java: JavaSettings) -> Jdk:
-    """Return the JDK of `java.home` or the environment; without either, the newest of `java.lazy_homes`.
-
-    Raises:
-        EnvironmentFault: see `find`.
-    """
+    """Return the JDK of `java.home` or the environment; without either, the newest of `java.lazy_homes`."""
     try:
         return find(java.home)
     except HostExhausted:
@@ -144,9 +136,6 @@ def _home(path: Path) -> Path:
 
     The `javac` of a version manager (asdf, jenv, mise) is a small program that starts the one of the version
     that is chosen for the working directory. So a `javac` outside of a JDK is asked for its JDK.
-
-    Raises:
-        EnvironmentFault: the JDK can't be identified.
     """
     javac = path if path.name == "javac" and not path.is_dir() else path / "bin" / "javac"
     if not javac.is_file():
@@ -162,11 +151,7 @@ def _home(path: Path) -> Path:
 
 
 def _inspected(root: Path) -> Jdk:
-    """Return the JDK in `root`.
-
-    Raises:
-        EnvironmentFault: it is incomplete, too old, or for another kind of machine.
-    """
+    """Return the JDK in `root`."""
     java = root / "bin" / "java"
     if not java.is_file():
         raise EnvironmentFault(f"no JDK in {root} (bin/java is missing)")

@@ -9,7 +9,6 @@ from pathlib import Path
 
 from cluster.errors import HostExhausted
 from cluster.java.host.errors import fault_of
-from cluster.java.jdk import compiler_archive
 from cluster.java.jdk.artifact_cache import (
     Artifact,
     building,
@@ -83,8 +82,22 @@ def _prefix(part: str) -> str:
 
 
 def jar_of(jdk: Jdk, directory: Path) -> Path:
-    """Return where the jar of this JDK is, or will be."""
     return directory / f"{name_of(_KIND, str(jdk.home), jdk.version, sources())}.jar"
+
+
+def compiler_archive_of(jar: Path) -> Path:
+    """Return where the CDS archive with the classes of `javac` is, which goes together with a harness.
+
+    The JVM that compiles the harness writes it when it ends, as it has loaded these classes. A compiler works
+    without the archive, but JDK 17 crashes with a truncated one.
+    """
+    return jar.with_name(f"{jar.stem}-compiler.jsa")
+
+
+def keep_compiler_archive(made: Path, jar: Path) -> None:
+    """Publish a new archive, if the JVM could write one and there is none."""
+    if made.exists() and not is_intact(compiler_archive_of(jar)):
+        publish(made, compiler_archive_of(jar))
 
 
 def _usable(jar: Path) -> bool:
@@ -112,5 +125,5 @@ def _make(jdk: Jdk, jar: Path) -> None:
                     archive.writestr(f"{_prefix(part)}{path.relative_to(classes)}", path.read_bytes())
         os.utime(finished, (_MADE, _MADE))
         if compiled.complete:  # a JVM that was killed may have left half of an archive
-            compiler_archive.keep(compiled.archive, jar)
+            keep_compiler_archive(compiled.archive, jar)
         publish(finished, jar)

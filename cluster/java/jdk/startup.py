@@ -9,11 +9,11 @@ from functools import partial
 from pathlib import Path
 
 from cluster.java.jdk import cds_archive as archive
-from cluster.java.jdk import compiler_archive, junit_archive, linked_jars
+from cluster.java.jdk import junit_archive, linked_jars
 from cluster.java.jdk import modules_image as image
-from cluster.java.jdk.artifact_cache import JUNIT_LOCK, Artifact, discard, locked, states
+from cluster.java.jdk.artifact_cache import JUNIT_LOCK, Artifact, discard, is_intact, locked, states
 from cluster.java.jdk.find import Jdk
-from cluster.java.jdk.harness import LIBRARIES
+from cluster.java.jdk.harness import LIBRARIES, compiler_archive_of
 from cluster.java.uploads.jar_cache import INSIDE_JARS, JarCache
 
 _INSIDE_JAR = "/run/harness.jar"
@@ -58,7 +58,8 @@ class Launch:
         self._for_compiler: Artifact | None = None
         with suppress(OSError):
             made_of = states((image.modules_of(jdk), jdk.home / "lib" / "server" / "libjvm.so"))
-            self._for_compiler = compiler_archive.hold(jar, made_of)
+            if is_intact(compiler_archive_of(jar)):
+                self._for_compiler = Artifact(compiler_archive_of(jar), made_of)
         self._archive: Artifact | None = None
         self._junit: list[junit_archive.JunitArchive] = []
         self._image: Artifact | None = None

@@ -4,6 +4,8 @@ Distributions keep parts of a JDK elsewhere and leave links: to whole directorie
 lead to `/etc/java/...` on Fedora and Red Hat Enterprise Linux), to single files (in `/etc/java-17-openjdk` on
 Debian), and to data of other packages (`cacerts`, `tzdb.dat`). The sandbox shows what the links lead to, at
 the path that they name, and nothing else.
+
+The functions raise EnvironmentFault if the JDK's shared libraries can't be listed.
 """
 
 from __future__ import annotations
@@ -63,20 +65,13 @@ def view_of(home: Path) -> tuple[Path, ...]:
     """Return the files and directories outside of `home` that the JDK needs, each at its path in the sandbox.
 
     `home` has no symbolic links.
-
-    Raises:
-        EnvironmentFault: its shared libraries can't be listed.
     """
     found = _libraries(home) | linked(home) | _included(home / "conf" / "security") | fonts(_FONTS)
     return tuple(sorted(path for path in found if found.isdisjoint(path.parents)))
 
 
 def list_missing_for_text(home: Path) -> list[str]:
-    """Return the libraries and fonts that a JDK's sandbox lacks for drawing text.
-
-    Raises:
-        EnvironmentFault: its shared libraries can't be listed.
-    """
+    """Return the libraries and fonts that a JDK's sandbox lacks for drawing text."""
     libraries = {path.name: path for path in _libraries(home)}
     missing = [] if _FONTCONFIG in libraries else [_FONTCONFIG]
     if not (home / _FONT_MANAGER).exists():

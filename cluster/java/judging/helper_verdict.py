@@ -44,7 +44,6 @@ class Judgement:
 
     Attributes:
         verdict: `ok`, `wrong_answer` or `checker_error`; or why the job ends.
-        message: one line for people.
         part: of the test's points that the program earned; None: no points are counted.
         score: see `Run.score`.
     """

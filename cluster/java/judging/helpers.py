@@ -54,7 +54,6 @@ class HelperProgram:
 
     Attributes:
         role: `checker` or `interactor`, for messages.
-        work: compiles and runs it.
         icpc, args: see `Helper`.
     """
 

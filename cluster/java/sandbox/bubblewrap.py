@@ -23,7 +23,6 @@ class Bubblewrap:
     """The installed bubblewrap.
 
     Attributes:
-        version: its numbers, such as (0, 8, 0).
         may_name_host: whether it may give a sandbox a host name of its own. The engines of containers refuse
             that call to all that lack CAP_SYS_ADMIN on the host, also in namespaces of their own.
     """

@@ -283,13 +283,7 @@ def locate(own: str, mounts: str) -> Path | None:
 
 
 def obstacle(controllers: str, members: str, me: int) -> str:
-    """Return why this group can't be divided for JVMs; empty if it can.
-
-    Args:
-        controllers: its `cgroup.controllers`.
-        members: its `cgroup.procs`.
-        me: the id of this process.
-    """
+    """Return why a group can't be divided, given its `cgroup.controllers` and `cgroup.procs`; else empty."""
     if missing := sorted(set(NEEDED) - set(controllers.split())):
         return f"the control group has no {', '.join(missing)} controller: {FIX}"
     if others := set(members.split()) - {str(me)}:

@@ -21,12 +21,7 @@ _SCRIPT = f'"$0" --all --fstab /proc/self/fd/{TABLE} && exec "$@" {TABLE}<&-'
 
 
 def sized(tmp_bytes: int, classes_bytes: int = CLASSES_BYTES) -> list[str]:
-    """Return the arguments by which bubblewrap makes the file systems.
-
-    Args:
-        tmp_bytes: size of `/tmp`.
-        classes_bytes: size of the directory with the program's classes and its standard input.
-    """
+    """Return the arguments by which bubblewrap makes the file systems; for the sizes see `KernelLimits`."""
     sizes = _sizes(tmp_bytes, classes_bytes)
     return [word for path, size in sizes for word in ("--size", str(size), "--tmpfs", path)]
 
@@ -39,9 +34,7 @@ def unsized() -> list[str]:
 def bound(uid: int, gid: int) -> list[str]:
     """Return the arguments by which bubblewrap binds the file systems that `mounter` made.
 
-    Args:
-        uid: user id of the JVM, which has another one where the file systems are made.
-        gid: its group id.
+    The ids are those of the JVM, which has others where the file systems are made.
     """
     argv = ["--unshare-user", "--uid", str(uid), "--gid", str(gid)]
     for number, path in enumerate(MEMORY_DIRECTORIES):

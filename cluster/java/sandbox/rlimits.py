@@ -2,7 +2,7 @@
 
 Two small programs do the same, `nice` outside the sandbox and `prlimit` inside; starting each costs more than
 half a millisecond of CPU time, for every program that is run. They are used only where this node lacks
-the rights to do it itself.
+the rights to do it itself. The functions raise OSError if the process is gone, or this node lacks the right.
 """
 
 from __future__ import annotations
@@ -52,21 +52,13 @@ def _may(capability: int) -> bool:
 
 
 def lower_priority(pid: int) -> None:
-    """Give a process of one thread, and what it starts from now on, a lower priority than this one (W12).
-
-    Raises:
-        OSError: the process is gone, or this node may not do that.
-    """
+    """Give a process of one thread, and what it starts from now on, a lower priority than this one (W12)."""
     own = os.getpriority(os.PRIO_PROCESS, 0)
     os.setpriority(os.PRIO_PROCESS, pid, min(own + NICE, _NICE_MAX))
 
 
 def lower(pid: int, name: str, most: int) -> None:
-    """Lower one of a process's limits for good; a limit that is lower already stays.
-
-    Raises:
-        OSError: the process is gone, or this node may not do that.
-    """
+    """Lower one of a process's limits for good; a limit that is lower already stays."""
     kind = _KINDS[name]
     hard = resource.prlimit(pid, kind)[1]
     value = most if hard == resource.RLIM_INFINITY else min(most, hard)
@@ -82,9 +74,6 @@ def bound(pid: int, limits: Mapping[str, int]) -> None:
 
     Args:
         limits: by the names that `prlimit` has for them.
-
-    Raises:
-        OSError: the process is gone, or this node may not do that.
     """
     lower_priority(pid)
     for name, most in limits.items():

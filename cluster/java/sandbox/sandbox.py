@@ -85,7 +85,6 @@ class SandboxReport:
 
     Attributes:
         level: short, for status and metrics, such as `bubblewrap+seccomp`.
-        text: one line for people.
     """
 
     level: str
@@ -156,7 +155,6 @@ class Sandbox:
 
     @property
     def filtered(self) -> bool:
-        """Whether system calls are filtered."""
         return bool(self._filter)
 
     def command(

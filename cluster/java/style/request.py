@@ -31,7 +31,6 @@ class StyleRequest:
 
     Attributes:
         key: a digest of everything but the submission's sources. Only equal keys share a JVM.
-        payload: the encoded request.
     """
 
     key: bytes

@@ -19,7 +19,6 @@ Validator = Callable[[BinaryIO], bool]
 
 
 def is_not_empty(file: BinaryIO) -> bool:
-    """Whether a file has any content."""
     return bool(file.read(1))
 
 

@@ -20,13 +20,13 @@ from cluster.java.compile.pool_width import GrowthBudget
 from cluster.java.host import libraries
 from cluster.java.host.startup_steps import Receive, do_in_thread, in_thread
 from cluster.java.jdk import find as jdk
+from cluster.java.jdk.artifact_cache import Origins, read_origins
 from cluster.java.jdk.cache_directories import CacheDirectories
 from cluster.java.sandbox.cgroups import Subtree
 from cluster.java.sandbox.sandbox import SandboxReport
 from cluster.java.style.pool import StylePool
 from cluster.java.toolchains.inspection import Inspection, inspect_toolchains
 from cluster.java.toolchains.missing_features import MissingFeatures
-from cluster.java.toolchains.origins import Origins, read_origins
 from cluster.java.toolchains.registry import Toolchains
 from cluster.java.toolchains.self_test import RetryRule
 from cluster.java.toolchains.toolchain import Toolchain, ToolchainContext

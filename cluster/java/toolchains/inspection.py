@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
+from cluster.java.jdk.artifact_cache import Origins, read_origins
 from cluster.java.jdk.discover import read_version
-from cluster.java.toolchains.origins import Origins, read_origins
 from cluster.java.toolchains.toolchain import Toolchain
 
 

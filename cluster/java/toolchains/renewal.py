@@ -26,7 +26,6 @@ class Renewal:
     """Inspects the serving generation periodically, and has it replaced.
 
     Args:
-        inspect: inspects the serving generation.
         renew: prepares a new generation, and lets it serve. Fails with one of `START_FAULTS`.
         on_state: called when `is_broken` or `trouble` may have changed.
 
@@ -59,7 +58,6 @@ class Renewal:
         return self._last.is_broken
 
     def start(self) -> None:
-        """Begin the inspections."""
         self._timer.set(CHECK_S, self._timer.repeat, CHECK_S, self._check)
 
     def stop(self) -> None:

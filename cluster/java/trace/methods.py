@@ -93,7 +93,6 @@ class MethodCode:
     frames: bytes
 
     def find_line(self, offset: int) -> int:
-        """Return the line of the instruction at an offset."""
         return self.lines[max(bisect_right(self.lines, offset, key=lambda row: row[0]) - 1, 0)][1]
 
     def find_loaded_slot(self, offset: int) -> int | None:
@@ -173,7 +172,6 @@ def is_generated(method: MethodCode, class_flags: int, pool: Pool) -> bool:
 
 
 def get_member_name(instruction: bytes, pool: Pool) -> bytes:
-    """Return the name of the field or method that an instruction uses."""
     _owner, signature = pool.members[int.from_bytes(instruction[1:3])]
     return pool.texts[pool.signatures[signature][0]]
 

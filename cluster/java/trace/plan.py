@@ -27,7 +27,6 @@ class TracedProgram:
         classes: class file by internal name.
         tables: the lines and variables of all classes, as the plan has them.
         files: the names of the sources, as the steps have them.
-        untraced_classes: the classes that have no hooks.
     """
 
     classes: Mapping[str, bytes]

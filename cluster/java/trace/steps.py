@@ -32,7 +32,6 @@ class Steps:
     """The places at which a method may have a step.
 
     Attributes:
-        lines: the line in the source for each offset.
         sites: the offsets at which execution may arrive from another line or another method.
         loops: the sites at which the loops start that never leave their line.
         resumptions: the calls whose next instruction is no site, so that the step follows the call itself.
@@ -45,7 +44,6 @@ class Steps:
 
 
 def find_steps(method: MethodCode) -> Steps:
-    """Return the places of a method's steps."""
     jumps = [(at, target) for at, code in method.instructions.items() for target in list_targets(code, at)]
     loop_starts = {target for at, target in jumps if target <= at}
     targets = {target for _at, target in jumps}

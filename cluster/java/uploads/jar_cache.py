@@ -12,7 +12,6 @@ import fcntl
 import io
 import os
 import secrets
-import shutil
 import struct
 import zipfile
 from collections import OrderedDict
@@ -23,6 +22,7 @@ from threading import Lock
 
 import attrs
 
+from cluster.java.jdk.artifact_cache import remove_tree
 from cluster.java.uploads.jar_contents import prepare_jar
 from cluster.limits import MIB
 
@@ -70,12 +70,10 @@ class LibraryJars:
 
     @property
     def has_junit(self) -> bool:
-        """Whether the library is a part of JUnit."""
         return any(f"{package}.".startswith(("org.junit.", "junit.")) for package in self.packages)
 
     @property
     def has_junit_5(self) -> bool:
-        """Whether the library has the JUnit Platform or one of its engines."""
         prefixes = ("org.junit.platform", "org.junit.jupiter", "org.junit.vintage")
         return any(package.startswith(prefixes) for package in self.packages)
 
@@ -248,7 +246,7 @@ class JarCache:
     def close(self) -> None:
         """Delete all jars; no JVM may be started afterwards."""
         if self._descriptor >= 0:
-            _remove(self._directory)
+            remove_tree(self._directory)
             os.close(self._descriptor)
             self._descriptor = -1
 
@@ -266,15 +264,9 @@ def _remove_abandoned(directory: Path) -> None:
         descriptor = os.open(directory, os.O_RDONLY | os.O_CLOEXEC | os.O_NOFOLLOW)
         try:
             fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            _remove(directory)
+            remove_tree(directory)
         finally:
             os.close(descriptor)
-
-
-def _remove(directory: Path) -> None:
-    with suppress(OSError):
-        (directory / _MOUNTED).chmod(0o700)
-    shutil.rmtree(directory, ignore_errors=True)
 
 
 # Builds the jar that waiting JVMs open as a warm-up step.

@@ -339,8 +339,6 @@ class KernelLimits:
         kind: `run` or `compiler`, the JVM's purpose.
         rlimits: resource limits of the process, by `prlimit`'s names and in its units.
         rlimits_without_cgroup: further ones, used where no cgroup limits memory and threads.
-        cgroup: limits of the cgroup, where there is one.
-        tmp_bytes: size of the JVM's `/tmp`.
         classes_bytes: size of the file system for its classes and its standard input.
     """
 

@@ -18,7 +18,6 @@ _OTHER = {Stream.STDOUT: Stream.STDERR, Stream.STDERR: Stream.STDOUT}
 
 
 def make_marker() -> bytes:
-    """Return a new random marker."""
     return _FIRST + secrets.token_bytes(MARKER_BYTES - 1).replace(_FIRST, b"\0")
 
 

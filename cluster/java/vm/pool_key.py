@@ -28,8 +28,6 @@ class PoolKey:
     Attributes:
         java: feature release of the JDK.
         memory_bytes, tmp_bytes, processes: see `Limits`.
-        preview: preview features are allowed.
-        stack_bytes: stack of the main thread.
         stack_room: see `cluster.java.vm.flags`.
         tested_with: names of the libraries that are open; empty if the JVM is not for unit tests.
         thread_stack_bytes: stack of the threads that the program starts.

@@ -380,7 +380,6 @@ class Jvm(ProcessProtocol):
                 os.kill(self.pid, number)
 
     def read_collector(self) -> Collector:
-        """Return the activity of the JVM's garbage collector."""
         collector = read_collector(self.pid) if self.pid and self.alive else Collector()
         if not self.stolen_s:
             return collector

@@ -2,7 +2,7 @@
 
 Numbers are big-endian; a text is UTF-8 with four bytes of length before it. The other ends are
 `harness/compiler/Compiler.java` and `harness/launcher/Launcher.java`. Data from there is limited and checked
-here, because the launcher shares its JVM with the program that it runs.
+here, because the launcher shares its JVM with the program that it runs. Decoders raise RemoteProtocolError.
 """
 
 from __future__ import annotations
@@ -86,7 +86,6 @@ class Cursor:
 
     @property
     def is_at_end(self) -> bool:
-        """Whether all bytes were read."""
         return self._position == len(self._data)
 
     def take(self, count: int) -> bytes:
@@ -134,7 +133,6 @@ class SupportWithJars(Support, frozen=True):
 
 
 def jar_files(support: Support | None) -> tuple[JarFile, ...]:
-    """Return the jars on disk among the support files."""
     return support.jars if isinstance(support, SupportWithJars) else ()
 
 
@@ -212,7 +210,6 @@ class CompilerResponse:
     """Result of one compilation.
 
     Attributes:
-        number: the request's number.
         status: `SUCCEEDED`, `FAILED`, or `CRASHED` (the compiler gave up; `crash` says why).
         classes: class file by internal name (`demo/Main`), of the program.
         beside: those of its support files, without the ones in jars.
@@ -308,11 +305,7 @@ def _encode_sources(sources: Sequence[Source]) -> list[bytes]:
 
 
 def decode_response(data: bytes) -> CompilerResponse:
-    """Decode a response's payload.
-
-    Raises:
-        RemoteProtocolError: the bytes are not a valid response.
-    """
+    """Decode a response's payload."""
     cursor = Cursor(data)
     text = cursor.read_text
     number = cursor.read_number()
@@ -479,16 +472,11 @@ def encode_shared_program(
 
 
 def encode_shared_test(given: Input) -> bytes:
-    """Encode the next test of a shared JVM."""
     return _encode_texts(given.args) + _encode_bytes(given.stdin)
 
 
 def decode_shared_result(payload: bytes, output_max: int) -> Run:
-    """Decode the result of a test that ended normally in a shared JVM.
-
-    Raises:
-        RemoteProtocolError: the bytes are not a valid result.
-    """
+    """Decode the result of a test that ended normally in a shared JVM."""
     cursor = Cursor(payload)
     has_returned, has_value = cursor.take(2)
     value = cursor.read_bytes()
@@ -554,8 +542,6 @@ class RecordKind(enum.StrEnum):
 
 @attrs.frozen
 class LauncherRecord:
-    """A message from the launcher."""
-
     kind: RecordKind
     payload: bytes
 

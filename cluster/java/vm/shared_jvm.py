@@ -115,7 +115,6 @@ class SharedJvm:
     Args:
         jvm: a launcher that waits for its program (`OneShot.detach`).
         task: the program; its input and its files are not used.
-        allowance: of each test.
 
     Attributes:
         test_cpu_s: CPU time of the latest test, also if it was not decided.

@@ -88,7 +88,6 @@ def measure_extension(limit_s: float, timing: Timing, spare_s: float, crowding_s
 
 
 def bound_extension(limit_s: float) -> float:
-    """Return the longest total extension of a limit."""
     return max(WAIT_FACTOR * limit_s, WAIT_ALLOWED_S)
 
 

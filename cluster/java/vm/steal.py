@@ -28,7 +28,6 @@ class Kernel:
 
     Attributes:
         config: its build configuration; None if that is not readable, as in most containers.
-        command_line: its boot parameters.
         version, machine: as `uname` reports them.
     """
 

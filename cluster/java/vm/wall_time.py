@@ -109,7 +109,6 @@ class WallTime:
         return self._plan_check(now, math.inf)
 
     def resume(self, now: float) -> Check:
-        """Continue counting."""
         if self._paused_at is not None:
             self.exempt(now - self._paused_at)
         self._paused_at = None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 
 from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.process import Jvm
@@ -14,6 +14,7 @@ from cluster.java.vm.verdict import KillCause
 from cluster.java.vm.wait_meter import WaitMeter
 from cluster.java.vm.wait_sampler import WaitSampler
 from cluster.java.vm.wall_time import Check, WallTime
+from cluster.timer import Timer
 
 
 class WallWatch:
@@ -46,7 +47,7 @@ class WallWatch:
         self._on_due = on_due
         self._on_exceeded = on_exceeded
         self._kill = kill
-        self._timer: IDelayedCall | None = None
+        self._timer = Timer(clock)
         self._sampler: WaitSampler | None = None
         self._waited_before_shutdown_s: float | None = None
         self.time = WallTime(WaitBudget(), clock.seconds(), 0.0)
@@ -60,16 +61,13 @@ class WallWatch:
 
     def schedule(self, check: Check) -> None:
         """Replace the planned check."""
-        self.cancel_check()
         if check.rest_s is None:
-            self._timer = self._clock.callLater(check.delay_s, self._check_limit)
+            self._timer.set(check.delay_s, self._check_limit)
         else:
-            self._timer = self._clock.callLater(check.delay_s, self._check_deadline, check.rest_s)
+            self._timer.set(check.delay_s, self._check_deadline, check.rest_s)
 
     def cancel_check(self) -> None:
-        """Cancel the planned check, if there is one."""
-        if self._timer is not None and self._timer.active():
-            self._timer.cancel()
+        self._timer.cancel()
 
     def restart(self, limit_s: float) -> None:
         """Let this limit count from now on, for the next unit test."""

@@ -30,7 +30,6 @@ class WarmUp:
         return self.steps_done >= self._steps
 
     def begin_step(self) -> bytes:
-        """Return the order of the next step."""
         if self._opening and not self.has_sent_opening:
             self.has_sent_opening = True
             return self._opening + WARM_TESTS_ORDER

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Protocol
 
 import msgspec
 
 from cluster.errors import RemoteProtocolError
+from cluster.java.vm.input_pipe import InputPipe
 from cluster.java.vm.protocol import encode_screen
 from cluster.java.windows.activity import ActivityMeter
 from cluster.java.windows.messages import (
@@ -24,15 +24,6 @@ from cluster.wire.windows import Picture, ScreenFrame, Window, WindowEvent
 
 STILL_FRAMES_MAX = 3
 """Frames of a screen that is not live: when the program is idle, at its time limit, and at its exit."""
-
-
-class CommandPipe(Protocol):
-    """Carries commands to a JVM."""
-
-    is_congested: bool
-
-    def write(self, data: bytes) -> None:
-        """Send bytes, or buffer them."""
 
 
 class ScreenLink:
@@ -54,7 +45,7 @@ class ScreenLink:
 
     def __init__(self, toolkit: Mapping[str, bytes], *, is_live: bool) -> None:
         self._toolkit = toolkit
-        self._pipe: CommandPipe | None = None
+        self._pipe: InputPipe | None = None
         self._early_commands = bytearray()
         self._reader = MessageReader()
         self._frames = 0
@@ -69,7 +60,7 @@ class ScreenLink:
         self.activity = ActivityMeter()
         self.exceeded_limit = ""
 
-    def connect(self, pipe: CommandPipe) -> None:
+    def connect(self, pipe: InputPipe) -> None:
         """Send the toolkit and the commands so far to a launcher that has just got its task."""
         self._pipe = pipe
         pipe.write(encode_screen(self._toolkit, is_live=self.is_live) + self._early_commands)

@@ -1,7 +1,8 @@
 """Binary protocol between the worker and the toolkit of `harness/windows`.
 
 Numbers are signed, big-endian and four bytes long. A text is UTF-8 after its length. The toolkit shares its
-JVM with the program, so nothing that it sends is trusted.
+JVM with the program, so nothing that it sends is trusted: the decoders raise RemoteProtocolError if it
+breaks a rule or a limit of `cluster.wire.windows`.
 """
 
 from __future__ import annotations
@@ -70,8 +71,6 @@ _PAYLOAD_BYTES_MAX: dict[bytes, int] = {
 
 @attrs.frozen
 class Message:
-    """A message from the toolkit."""
-
     kind: MessageKind
     payload: bytes
 
@@ -115,11 +114,7 @@ def encode_event(event: WindowEvent) -> bytes:
 
 
 def decode_limit(payload: bytes) -> str:
-    """Return the text of a `LIMIT` message.
-
-    Raises:
-        RemoteProtocolError: the payload is not one line of text.
-    """
+    """Return the text of a `LIMIT` message."""
     cursor = Cursor(payload)
     text = cursor.read_text()
     if not text or not text.isprintable() or not cursor.is_at_end:
@@ -128,11 +123,7 @@ def decode_limit(payload: bytes) -> str:
 
 
 def decode_frame(payload: bytes, number: int, previous: Sequence[Window]) -> ScreenFrame:
-    """Decode the frame that follows one with the `previous` windows.
-
-    Raises:
-        RemoteProtocolError: the frame breaks a rule or a limit of `cluster.wire.windows`.
-    """
+    """Decode the frame that follows one with the `previous` windows."""
     cursor = Cursor(payload)
     fields = {
         "number": number,

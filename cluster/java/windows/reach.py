@@ -27,14 +27,11 @@ ReadClass = Callable[[str], bytes | None]
 
 @attrs.frozen
 class ReachedClass:
-    """A class file with its references."""
-
     data: bytes
     references: References
     is_in_jar: bool
 
     def uses(self, is_wanted: Callable[[Member], bool]) -> bool:
-        """Return whether the class refers to such a member."""
         return any(is_wanted(Member(*member)) for member in self.references.members)
 
 

@@ -38,6 +38,8 @@ _SCOPES = {
 _TOOLS = re.compile(r"checkstyle|pmd|spotbugs(?:Plugins)?|errorprone|developmentOnly|\w+Agent|@Suppress")
 """Configurations that are on no class path of the program or its tests, and Kotlin's annotation for them."""
 
+_JUNIT_BOM = Dependency("org.junit", "junit-bom", type="pom", scope="import")
+
 SUITE_FRAMEWORK = re.compile(r"testing\.suites\.[^.]*\btest\b[^.]*\.useJUnit(Jupiter)?\b")
 """The start of the flat statement that chooses the JUnit of the suite `test`."""
 
@@ -100,14 +102,10 @@ class _Parser:
             raise _refuse(statement, "has a version that is not a constant string")
         artifact = "org.junit.jupiter:junit-jupiter" if is_jupiter else "junit:junit"
         entry = attrs.evolve(_read_notation([f"{artifact}:{version}"])[0], scope="test")
-        self.dependencies = [
-            *(each for each in self.dependencies if each.version or each.key != entry.key),
-            entry,
-        ]
+        self.dependencies = [each for each in self.dependencies if each.version or each.key != entry.key]
+        self.dependencies.append(entry)
         if is_jupiter and self.boms:  # Maven prefers the first, and another may have an older JUnit
-            self.boms.insert(
-                0, Dependency("org.junit", "junit-bom", entry.version, type="pom", scope="import")
-            )
+            self.boms.insert(0, attrs.evolve(_JUNIT_BOM, version=entry.version))
 
     def _declare(self, statement: Statement) -> None:
         if statement.is_assignment or _TOOLS.fullmatch(statement.name):
@@ -159,7 +157,7 @@ class _Parser:
         junit = [entry for entry in unique.values() if entry.group.startswith("org.junit.")]
         versions = [entry.version for entry in junit if entry.version and entry.group == "org.junit.jupiter"]
         if versions and not self.boms and not all(entry.version for entry in junit):
-            self.boms.append(Dependency("org.junit", "junit-bom", versions[0], type="pom", scope="import"))
+            self.boms.append(attrs.evolve(_JUNIT_BOM, version=versions[0]))
         return Declarations(
             dependencies=tuple(unique.values()),
             managed=tuple(dict.fromkeys(self.boms)),

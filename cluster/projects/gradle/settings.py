@@ -52,7 +52,6 @@ _USUAL_CLASSES = re.compile(
 
 
 def read_settings(script: Script) -> BuildSettings:
-    """Return the settings of a module."""
     reader = _Parser(script)
     for statement in script.list_statements():
         reader.builder.file = statement.file

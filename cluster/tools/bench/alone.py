@@ -93,7 +93,6 @@ class Driver(LineOnlyReceiver):
         )
 
     def lineReceived(self, line: bytes) -> None:
-        """Handle one request."""
         request = msgspec.json.decode(line, type=Request)
         if request.op == "run" and request.program is not None:
             began = self._reactor.seconds()

@@ -55,11 +55,6 @@ class AssistReport(Measured, frozen=True):
 
 
 def measure(rounds: int, base_port: int, log: Log) -> AssistReport:
-    """Make a cluster, measure with it, and remove it.
-
-    Raises:
-        ClusterError: the cluster did not start, or a response was wrong.
-    """
     log(f"diagnostics and completion beside hello-world runs, {rounds} times")
     with temporary_cluster(base_port) as cluster:
         time_requests(cluster.gateway_url, WARM_UP_ROUNDS)
@@ -70,11 +65,7 @@ def measure(rounds: int, base_port: int, log: Log) -> AssistReport:
 
 
 def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
-    """Send each kind of request in turn, with sources that differ each time.
-
-    Raises:
-        ClusterError: a response was wrong.
-    """
+    """Send each kind of request in turn, with sources that differ each time."""
     requests = [each for _ in range(rounds) for each in _build_requests(secrets.token_hex(8)).items()]
 
     def send(request: tuple[str, tuple[str, object, str]]) -> str:
@@ -107,7 +98,6 @@ def _build_requests(tag: str) -> dict[str, tuple[str, object, str]]:
 
 
 def format_page(report: AssistReport) -> str:
-    """Format the report as a Markdown page."""
     rows = (
         (kind, f"{times.p50_ms:.0f}", f"{times.p90_ms:.0f}", f"{times.p50_ms / report.times[RUN].p50_ms:.2f}")
         for kind, times in report.times.items()

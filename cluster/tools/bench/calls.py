@@ -88,7 +88,6 @@ class Call(msgspec.Struct, frozen=True):
 
     @property
     def stdin(self) -> str:
-        """The input."""
         return " ".join(map(str, self.numbers))
 
     @property
@@ -116,7 +115,6 @@ class Burst(msgspec.Struct, frozen=True):
 
     @property
     def per_s(self) -> float:
-        """Calls a second."""
         return self.spread.count / self.seconds
 
 
@@ -150,13 +148,7 @@ def calls(number: int, kinds: Sequence[Kind] = (GOOD,), inputs: int = 1) -> Iter
 
 
 def at_once(url: str, todo: Sequence[Call], cpu_s: Callable[[], float] = lambda: 0.0) -> Burst:
-    """Send all calls to a gateway concurrently, and wait for the responses.
-
-    Args:
-        url: the gateway's.
-        todo: the calls.
-        cpu_s: returns the CPU time that the gateway's cluster has used until now.
-    """
+    """Send all calls to a gateway concurrently, and wait for the responses; for `cpu_s` see `drive`."""
 
     def send(call: Call) -> str:
         body: dict[str, Any] = {"language": "java", "code": call.source, "stdin": call.stdin}
@@ -195,11 +187,6 @@ def _summarise(todo: Sequence[Call], done: Round[str]) -> Burst:
 
 
 def measure(base_port: int, log: Log) -> Report:
-    """Make a cluster, measure with it, and remove it completely.
-
-    Raises:
-        ClusterError: the cluster did not start, or a response was wrong.
-    """
     before = load()
     with temporary_cluster(base_port, {"gateway.compat.interfaces": ["sandboxfusion"]}) as cluster:
         at_once(cluster.gateway_url, list(calls(8)))
@@ -231,7 +218,6 @@ def _checked(burst: Burst) -> Burst:
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     mixed = report.mixed
     (at_first, at_last) = report.memory_mib
     endless = mixed.kinds.get("endless", 0)

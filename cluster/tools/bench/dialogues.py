@@ -63,11 +63,7 @@ class Report(Measured, frozen=True):
 
 
 def measure(waiting: int, samples: int, base_port: int, log: Log) -> Report:
-    """Start a cluster, measure it without and with `waiting` programs, and remove it.
-
-    Raises:
-        ClusterError: the cluster did not start, or a response was wrong.
-    """
+    """Measure a cluster without and with `waiting` programs."""
     load_before = load()
     limits = {f"work.dialogues.{name}": waiting for name in ("gateway_max", "tenant_max", "waiting_max")}
     settings = {**limits, "work.dialogues.idle_s": 3600, "work.dialogues.total_s": 3600}
@@ -118,7 +114,6 @@ def _expect(output: object, expected: str) -> None:
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     before = report.before
     during = report.during
     line = report.line

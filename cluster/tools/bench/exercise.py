@@ -26,7 +26,12 @@ class Exercise:
 
     def prepare(self, count: int) -> None:
         """Publish the exercise, with students for so many submissions."""
-        exercise = self._publish()
+        checkstyle = find_installed()  # the plain command's version
+        if checkstyle is None:
+            raise Unavailable("the jars of the package checkstyle cannot be read")
+        with create_directory(assignment.make_folder(assignment.SETTINGS % checkstyle.version)) as directory:
+            version, _warnings = self._client.prepare_exercise(directory)
+        exercise = self._client.exercises.publish("benchmark", version).id
         students = self._client.exercises.enrol(exercise, [Enrolment(id=str(at)) for at in range(count)])
         for student in students:
             self._students.put(StudentClient(str(Link(self._gateway, exercise, student.credential or ""))))
@@ -41,11 +46,3 @@ class Exercise:
         result = student.wait(student.submit(sources, wait_s=_WAIT_S)).result
         if not result or result.points != assignment.POINTS:
             raise Unavailable(f"the exercise graded a submission wrongly: {result and result.feedback}")
-
-    def _publish(self) -> str:
-        checkstyle = find_installed()  # the plain command's version
-        if checkstyle is None:
-            raise Unavailable("the jars of the package checkstyle cannot be read")
-        with create_directory(assignment.make_folder(assignment.SETTINGS % checkstyle.version)) as directory:
-            version, _warnings = self._client.prepare_exercise(directory)
-        return self._client.exercises.publish("benchmark", version).id

@@ -81,11 +81,6 @@ class Report(msgspec.Struct, frozen=True):
 
 
 def measure(kinds: Sequence[Kind], times: int, peers: int, base_port: int, log: Log) -> Report:
-    """Make a cluster, cause the faults, and remove the cluster completely.
-
-    Raises:
-        ClusterError: the cluster did not start, or a node did not come back.
-    """
     lacking = namespaces.missing()
     injected = [kind for kind in kinds if not (lacking and kind in CUT)]
     log(f"starting a cluster of one gateway and {peers} peers")
@@ -118,8 +113,7 @@ class _Failover:
             took, seen, correct = fail(kind, tag)
             assigned.append(took)
             noticed += seen
-            if not correct:
-                wrong += 1
+            wrong += not correct
             self._log(
                 f"{kind}, {number + 1} of {times}: the next job was assigned after {took * 1000:.0f} ms"
             )
@@ -127,11 +121,9 @@ class _Failover:
 
     def _fail_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         view = self._cluster.wait_until_serving(RETURN_S)
-        leader = view.leader
-        epoch = view.epoch
-        assert leader is not None  # noqa: S101 - what `wait_until_serving` waits for
-        with self._inject(kind, leader) as begin, self._submit(tag, 0) as response:
-            first = self._await_assignment(begin, epoch + 1)
+        assert view.leader is not None  # noqa: S101 - what `wait_until_serving` waits for
+        with self._inject(kind, view.leader) as begin, self._submit(tag, 0) as response:
+            first = self._await_assignment(begin, view.epoch + 1)
             return first.at - begin, [], response.result() == tag
 
     def _fail_worker(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
@@ -200,14 +192,11 @@ class _Failover:
 
 def merge_reports(old: Report, new: Report) -> Report:
     """Merge the reports of two runs; of a kind that is in both, the newer result is used."""
-    fresh = {result.kind for result in new.results}
-    results = (*(result for result in old.results if result.kind not in fresh), *new.results)
-    order = list(Kind)
-    return msgspec.structs.replace(new, results=tuple(sorted(results, key=lambda r: order.index(r.kind))))
+    results = {result.kind: result for result in (*old.results, *new.results)}
+    return msgspec.structs.replace(new, results=tuple(results[kind] for kind in Kind if kind in results))
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a page with a table, in Markdown."""
     rows = []
     for result in report.results:
         spread = result.assigned

@@ -92,11 +92,7 @@ def list_sizes(workers: int) -> list[int]:
 
 
 def measure(workers: int, base_port: int, log: Log) -> Report:
-    """Measure temporary clusters with up to this number of workers.
-
-    Raises:
-        ClusterError: a cluster does not start, or a program fails.
-    """
+    """Measure temporary clusters with up to this number of workers."""
     before = load()
     steps = _measure_workers(workers, base_port, log)
     with_leader = _measure_leader_slots(base_port, log)
@@ -209,7 +205,6 @@ def _send(gateway: str, sleep_s: float) -> Completion:
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     single = report.workers[0].per_s
     steps = {f"{step.slots} worker{'s' if step.slots > 1 else ''}": step for step in report.workers}
     peers = report.workers[1]

@@ -43,11 +43,7 @@ class Report(Measured, frozen=True):
 
 
 def measure(count: int, base_port: int, log: Log) -> Report:
-    """Run `count` different programs of each kind through a cluster, in random order.
-
-    Raises:
-        ClusterError: the cluster does not start, or a program fails.
-    """
+    """Run `count` different programs of each kind through a cluster, in random order."""
     before = load()
     latencies = []
     with (
@@ -89,7 +85,6 @@ def _time_programs(client: Client, jar: Path, count: int, pause_s: float) -> dic
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     rows = [
         (f"{pause_s:g} s", name, f"{each.p50_ms:.1f}", f"{each.p50_ms / kinds[_KINDS[0][0]].p50_ms:.2f}")
         for pause_s, kinds in report.latencies

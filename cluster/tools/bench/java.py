@@ -41,7 +41,6 @@ class Cell(msgspec.Struct, frozen=True):
 
     Attributes:
         spread: of the responses' times.
-        per_s: responses per second.
         cpu_ms: CPU milliseconds per job, of all processes that the way needs.
         wrong: responses that were not correct.
         pause_s: how long a client waits after a response.
@@ -77,15 +76,7 @@ def measure(jobs: int, base_port: int, log: Log) -> JavaReport:
     """Measure every backend with every workload, sequentially and eight concurrently.
 
     The engine, alone and in a cluster, is also measured with its first programs after the start, and with
-    programs that come occasionally.
-
-    Args:
-        jobs: how many a cell has; commands get fewer.
-        base_port: of the cluster that is made for the measurement.
-        log: called with a line of text for each cell.
-
-    Raises:
-        ClusterError: the cluster or the engine did not start.
+    programs that come occasionally. A cell has `jobs` programs; commands get fewer.
     """
     before = load()
     first: list[Cell] = []
@@ -127,7 +118,6 @@ def _cell(way: Backend, workload: Workload, clients: int, pause_s: float, count:
 
 
 def format_line(cell: Cell) -> str:
-    """Format a cell as one line."""
     alone = "occasionally" if cell.pause_s else "one after another"
     clients = alone if cell.clients == 1 else f"{cell.clients} clients"
     wrong = f", {cell.wrong} WRONG" if cell.wrong else ""

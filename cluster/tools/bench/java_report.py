@@ -126,6 +126,4 @@ def format_plot(report: JavaReport) -> str:
 
 
 def _scaled(value: float) -> int:
-    low = math.log10(_DECADES[0])
-    high = math.log10(_DECADES[-1])
-    return max(1, round((math.log10(max(value, 1.0)) - low) / (high - low) * _WIDTH))
+    return max(1, round(math.log(max(value, 1.0), _DECADES[-1]) * _WIDTH))

@@ -63,16 +63,7 @@ def find_other_homes() -> tuple[str, ...]:
 
 
 def measure(homes: Sequence[str], count: int, log: Log) -> Report:
-    """Measure every JDK in turn.
-
-    Args:
-        homes: directories of JDKs; an empty one stands for the JDK of `javac`.
-        count: programs of each kind on each JDK.
-        log: called with a line of text for each round.
-
-    Raises:
-        ClusterError: a JDK is not usable, or the engine does not start.
-    """
+    """Measure `count` programs of each kind on each JDK. An empty home stands for the JDK of `javac`."""
     before = load()
     rows: list[tuple[Row, Workload, Backend, Backend]] = []
     with contextlib.ExitStack() as stack:
@@ -104,7 +95,6 @@ def measure(homes: Sequence[str], count: int, log: Log) -> Report:
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     rows = []
     for row in report.rows:
         engine = Percentiles.of(row.engine_s)

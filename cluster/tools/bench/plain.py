@@ -142,7 +142,6 @@ def run_command(directory: Path, *argv: str | Path, stdin: str = "") -> str:
 
 
 def write_files(directory: Path, files: Mapping[str, str]) -> None:
-    """Write files by their relative paths."""
     for name, text in files.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_text(text, encoding="utf-8")

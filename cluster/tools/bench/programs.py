@@ -51,7 +51,6 @@ class Workload:
     """One kind of program.
 
     Attributes:
-        compiles: whether the source compiles.
         inputs: how often the program runs after one compilation; each run's argument is its number.
         mark: text that every correct response contains, with TAG for the tag.
     """

@@ -55,11 +55,7 @@ class Report(Measured, frozen=True):
 
 
 def measure(minutes: float, base_port: int, log: Log) -> Report:
-    """Keep all slots of a temporary cluster with default settings busy.
-
-    Raises:
-        ClusterError: the cluster does not start.
-    """
+    """Keep all slots of a temporary cluster with default settings busy."""
     before = load()
     log(f"starting a cluster with {PEERS} peers")
     with temporary_cluster(base_port, peers=PEERS) as cluster:
@@ -96,7 +92,6 @@ def _send(gateway: str, kinds: list[Callable[[], submissions.Submission]], _clie
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     warnings = "Status showed no warning."
     if report.warnings:
         warnings = table(("warning", "times shown"), sorted(report.warnings.items()))

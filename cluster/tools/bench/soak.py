@@ -134,17 +134,7 @@ class SoakReport(msgspec.Struct, frozen=True):
 
 
 def soak(jobs: int, every: int, seed: int, log: Log) -> SoakReport:
-    """Run all jobs, and measure the node in between.
-
-    Args:
-        jobs: how many.
-        every: number of jobs after which the node is left idle and measured.
-        seed: of the jobs' random order.
-        log: called with a line of text for each sample.
-
-    Raises:
-        ClusterError: the node did not start, or stopped answering.
-    """
+    """Run jobs in the random order of `seed`, and measure the idle node after `every` jobs."""
     order = random.Random(seed)  # noqa: S311  (an order, not a secret)
     wrong = list[str]()
     times = list[float]()
@@ -216,7 +206,6 @@ def _find_growth(samples: list[Sample]) -> Iterator[str]:
 
 
 def format_line(sample: Sample) -> str:
-    """Format a sample as one line."""
     return (
         f"{sample.jobs:6d} jobs {sample.seconds:7.0f} s  threads {sample.threads:4d}  "
         f"descriptors {sample.descriptors:3d}  processes {sample.processes:2d}  mounts {sample.mounts:3d}  "

@@ -68,11 +68,7 @@ class Report(Measured, frozen=True):
 
 
 def measure(programs: int, base_port: int, log: Log) -> Report:
-    """Starve a worker of a temporary cluster, and then stop it.
-
-    Raises:
-        ClusterError: the host has one core, or the cluster does not start.
-    """
+    """Starve a worker of a temporary cluster, and then stop it."""
     if missing := busy_core.describe_missing():
         raise EnvironmentFault(f"no worker can be starved alone: {missing}")
     before = load()
@@ -135,7 +131,6 @@ def summarise_phase(samples: Sequence[Sample]) -> Phase:
 
 
 def format_page(report: Report) -> str:
-    """Format the report as a Markdown page."""
     phases = {
         "one of three workers is starved": report.starved,
         "of these, sent after its ejection": report.ejected,

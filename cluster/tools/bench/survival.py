@@ -44,7 +44,6 @@ class Hits(msgspec.Struct, frozen=True):
     """Measurements of one request that is sent again and again.
 
     Attributes:
-        path: the path that the request was posted to.
         per_s: responses per second, over all connections.
         connections: how many requests were in flight at any time.
         waited: from sending a request to its response's last byte.
@@ -64,7 +63,6 @@ class Report(msgspec.Struct, frozen=True):
     """Results of one run.
 
     Attributes:
-        machine: the machine that was measured.
         first_answer_s: from a first `up`, which prepares the JDK unless that is cached, to the first
             response.
         later_answer_s: the same time when the cluster is started again.
@@ -89,11 +87,6 @@ class Report(msgspec.Struct, frozen=True):
 
 
 def measure(kills: int, programs: int, base_port: int, log: Log) -> Report:
-    """Make a cluster, measure it, and remove it completely.
-
-    Raises:
-        ClusterError: the cluster did not start, or did not recover.
-    """
     log("starting a cluster of one gateway and three peers, twice")
     begin = time.perf_counter()
     with temporary_cluster(base_port) as cluster:
@@ -197,7 +190,6 @@ def _kill_leader(cluster: LocalCluster, tag: str) -> float:
 
 
 def format_lines(report: Report) -> str:
-    """Format the report as lines."""
     lines = [
         report.machine,
         f"first response after `up`    {report.first_answer_s:.2f} s",

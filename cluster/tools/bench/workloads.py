@@ -117,11 +117,7 @@ class Report(Measured, frozen=True):
 
 
 def measure(home: str, programs: int, base_port: int, log: Log) -> Report:
-    """Measure each workload on a temporary cluster; an empty `home` stands for the default JDK.
-
-    Raises:
-        ClusterError: the cluster does not start, or a result is wrong.
-    """
+    """Measure each workload on a temporary cluster; an empty `home` stands for the default JDK."""
     before = load()
     jdk = find(home)
     log(f"starting a cluster with JDK {jdk.version}")

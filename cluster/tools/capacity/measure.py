@@ -59,11 +59,7 @@ class Figures(msgspec.Struct, frozen=True):
 
 
 def measure(workers: int, seconds: float, base_port: int, log: Log, *, http: bool) -> Figures:
-    """Measure one leader and one gateway with `workers` simulated workers, for `seconds`.
-
-    Raises:
-        ClusterError: the nodes did not start.
-    """
+    """Measure one leader and one gateway with `workers` simulated workers, for `seconds`."""
     slots = max(1, 2 * CONCURRENT_JOBS // workers)
     numbers = range(base_port, base_port + workers + 4)
     require_free(Port(HOST, kind, number) for number in numbers for kind in ("udp", "tcp"))
@@ -84,14 +80,8 @@ def measure(workers: int, seconds: float, base_port: int, log: Log, *, http: boo
 
 def _members(workers: int, base_port: int, gateways: int) -> list[dict[str, Any]]:
     gateway = {"id": GATEWAY, "role": "gateway", "host": HOST, "udp": base_port, "http": base_port + 1}
-    leader = {
-        "id": LEADER,
-        "role": "peer",
-        "host": HOST,
-        "udp": base_port + 2,
-        "tcp": base_port + 2,
-        "http": base_port + 3,
-    }
+    port = base_port + 2
+    leader = {"id": LEADER, "role": "peer", "host": HOST, "udp": port, "tcp": port, "http": port + 1}
     group = [
         {"id": 2 + number, "role": "worker", "host": HOST, "udp": base_port + 4 + number}
         for number in range(workers)
@@ -206,7 +196,6 @@ def _finished(base_port: int) -> int:
 
 
 def format_line(figures: Figures) -> str:
-    """Format the statistics as one line."""
     load = f"{figures.workers:>4} workers{', over HTTP' if figures.http else ''}"
     return (
         f"{load}: {figures.per_s:.0f} jobs/s; a job costs the leader "

@@ -98,7 +98,6 @@ def audit_requests(
 
     Args:
         requests: the requests whose clients waited for the response.
-        outages: all faults.
         history: the nodes' logs, in monotonic seconds too.
         owners: returns the gateways that may have run another job, given its name in the logs.
     """
@@ -235,7 +234,6 @@ def _doubled(requests: Iterable[Request]) -> dict[str, list[int]]:
 
 
 def format_lines(account: Audit) -> list[str]:
-    """Format the audit as lines."""
     lines = [
         f"requests            {account.sent}",
         f"correct responses   {account.answered}",

@@ -52,8 +52,6 @@ class Start(msgspec.Struct, frozen=True):
 
 
 class History(msgspec.Struct, frozen=True):
-    """The history of a drill."""
-
     terms: tuple[Term, ...]
     assigned: tuple[Start, ...]
     """`node` is the leader that assigned it to `worker`."""

@@ -65,7 +65,6 @@ class SentJob(msgspec.Struct, frozen=True):
     """A job, and the responses that its client got.
 
     Attributes:
-        expected: what the program returns.
         key: the `Idempotency-Key`, or empty.
         sends: every request that sent the job, and each failed attempt to upload its input.
         polls: every request for the result, except while the job was pending.
@@ -104,7 +103,6 @@ class JobLoad:
         """Prepare to send.
 
         Args:
-            gateways: the URL of each gateway, by node.
             rate: jobs per second of all clients together, as long as the results come in time.
             seed: makes the programs of one drill unlike those of another.
             shared: each gateway serves all jobs, not only those that it accepted.
@@ -118,7 +116,6 @@ class JobLoad:
         """Begins all keys: a database may still have the jobs of an earlier drill."""
         self._pending: Counter[int] = Counter()
         self._accepted_count: Counter[int] = Counter()
-        """How many jobs each gateway has accepted."""
         self._lock = threading.Lock()
         self._accepted = threading.Condition(self._lock)
         self.clients = Clients(CLIENTS if rate else 0, self._take_turn, CLIENTS * BURST / (rate or 1))

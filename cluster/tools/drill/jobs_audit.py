@@ -70,11 +70,8 @@ def audit_jobs(jobs: Sequence[SentJob], outages: Sequence[Outage], stored: int |
         if accepted is None or result is None:
             continue
         latency.append(result.end - accepted.end)
-        if any(
-            outage.node == accepted.gateway and accepted.end <= outage.begin <= result.end
-            for outage in outages
-        ):
-            interrupted += 1
+        own = (outage for outage in outages if outage.node == accepted.gateway)
+        interrupted += any(accepted.end <= outage.begin <= result.end for outage in own)
     if jobs and not any(job.accepted for job in jobs):
         violations.append("no job was accepted")
     violations.extend(_doubled(jobs))
@@ -170,7 +167,6 @@ def _miscounted(jobs: Sequence[SentJob], stored: int) -> Iterator[str]:
 
 
 def format_lines(account: JobsAudit) -> list[str]:
-    """Format the audit as lines."""
     lines = [
         f"jobs accepted       {account.accepted} of {account.sent}, {account.with_upload} with an upload",
         f"correct responses   {account.answered}",

@@ -11,7 +11,6 @@ import time
 
 import msgspec
 
-from cluster.api.problem_codes import find_code
 from cluster.tools import http_client
 from cluster.tools.http_client import OK
 from cluster.tools.load_driver import Clients
@@ -59,9 +58,7 @@ class Attempt(msgspec.Struct, frozen=True):
         message: the response's first line, or the connection's error.
         retry_after: text of the `Retry-After` header.
         job: text of the `X-Job-Id` header.
-        connected: whether the connection was made at all.
         outcome: hash of the whole outcome, where the response is a job that has ended.
-        code: the `code` of the response's problem.
     """
 
     gateway: int
@@ -125,14 +122,7 @@ class Load(Clients[Request]):
     """Clients that each send a program, wait for its response, and pause until their next turn."""
 
     def __init__(self, gateways: dict[int, str], clients: int, rate: float, seed: int) -> None:
-        """Prepare to send.
-
-        Args:
-            gateways: the URL of each gateway, by node.
-            clients: how many send concurrently.
-            rate: requests per second of all clients together, as long as responses come in time.
-            seed: makes the programs of one drill unlike those of another.
-        """
+        """`gateways` has the URL of each, by node. For `rate` and `seed` see `JobLoad`."""
         super().__init__(clients, self._request, clients / rate)
         self._gateways = sorted(gateways.items())
         self._seed = seed
@@ -168,7 +158,7 @@ def exchange(
     message = response.text.partition("\n")[0]
     retry_after, job = (response.headers.get(name, "") for name in ("Retry-After", "X-Job-Id"))
     problem = http_client.read_problem(message) if response.status in RETRYABLE else None
-    code = find_code(problem.code, problem.detail) if problem else ""
+    code = problem.code if problem else ""
     attempt = Attempt(
         gateway, begin, end, response.status, message, retry_after, job, response.connected, code=code
     )

@@ -36,8 +36,6 @@ def list_impossible(kinds: Collection[Kind], without_cuts: str) -> dict[Kind, st
 
 
 class PartialFailures:
-    """The partial failures of one drill."""
-
     def __init__(self, cluster: LocalCluster) -> None:
         self._cluster = cluster
         self._jdk: private_jdk.PrivateJdk | None = None

@@ -120,10 +120,9 @@ class _OverloadTest:
         """Send one request, and wait until it is answered or refused."""
         number, body = self._build_request(milliseconds, tenant)
         attempt, text = exchange(GATEWAY, self._gateway, "POST", "/v1/run", body, JSON)
-        if (
-            attempt.status == OK
-            and (value := (json.loads(text).get("runs") or [{}])[0].get("value")) != number
-        ):
+        if attempt.status != OK:
+            return attempt
+        if (value := (json.loads(text).get("runs") or [{}])[0].get("value")) != number:
             return msgspec.structs.replace(attempt, status=-1, message=f"{value!r} instead of {number!r}")
         return attempt
 

@@ -94,7 +94,6 @@ def phase_of(attempts: list[Attempt], seconds: float) -> Phase:
 
 
 def format_lines(pressure: Pressure) -> list[str]:
-    """Format the results as lines."""
 
     def spread(title: str, measured: Percentiles | None) -> str:
         return f"{title:<34}{measured or 'none'}"

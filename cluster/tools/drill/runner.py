@@ -84,8 +84,6 @@ drill; no tokens, as only this machine reaches the gateways.
 
 
 class Plan(msgspec.Struct, frozen=True):
-    """Parameters of a drill."""
-
     minutes: float = 10.0
     seed: int = 1
     peers: int = 5
@@ -100,8 +98,6 @@ class Plan(msgspec.Struct, frozen=True):
 
 
 class Report(msgspec.Struct, frozen=True):
-    """The report of a drill."""
-
     plan: Plan
     machine: str
     seconds: float
@@ -412,7 +408,6 @@ class Drill:
 
 
 def summary(report: Report) -> list[str]:
-    """Format the report as lines."""
     plan = report.plan
     size = f"{plan.peers} peers, {plan.gateways} gateways, {plan.clients} clients"
     title = f"drill, seed {plan.seed}: {report.seconds:.0f} s, {report.faults} faults, {size}, "

@@ -70,8 +70,7 @@ def draw(line: Timeline) -> str:
         canvas.text(canvas.x(line.begin + second), top, f"{second} s", size=10, anchor="middle")
     top += 22
     for at, mark in enumerate(line.marks):
-        column = at % 3
-        row = at // 3
+        row, column = divmod(at, 3)
         text = f"{mark.number}: {mark.label}, {mark.begin - line.begin:.0f} to {mark.end - line.begin:.0f} s"
         canvas.text(LEFT + column * 370, top + 14 * row, text, size=10)
     height = top + 14 * math.ceil(len(line.marks) / 3) + 10

@@ -2,7 +2,8 @@
 
 import pytest
 
-from cluster.source.bare_statements import LINE_END, find_first_statement, wrap_statements
+from cluster.source.bare_statements import find_first_statement, wrap_statements
+from cluster.source.wrapped_source import LINE_END
 
 
 @pytest.mark.parametrize(

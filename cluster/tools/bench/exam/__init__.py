@@ -1,5 +1,5 @@
 """Rehearses an exam: simulated students send the requests of the exercise's page to a gateway.
 
 `page`, `editor`, `drafts` and `runs` do what the page's scripts do; a browser test compares them.
-`scenes` and `typist` have the assumptions about people.
+`scenes` has the assumptions about people.
 """

@@ -41,8 +41,6 @@ class Target:
 
 
 class Classroom:
-    """The students of one rehearsal."""
-
     def __init__(self, target: Target, plan: Plan, log: Log) -> None:
         self._target = target
         self._plan = plan

@@ -60,7 +60,6 @@ class Material:
         return _vary(self.sources, mistake)
 
     def make_program(self, mistake: Mistake) -> Files:
-        """Return the files for a run."""
         return _vary(self.sources | self.launcher, mistake)
 
     def insert(self, typed: str, closing: str) -> StudentCursor:

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster.java.jdk import compiler_archive
 from cluster.java.jdk.artifact_cache import discard
 from cluster.java.jdk.find import Jdk
+from cluster.java.jdk.harness import keep_compiler_archive
 from cluster.java.jdk.startup import Launch
 
 
@@ -27,7 +27,7 @@ def jar(tmp_path: Path) -> Path:
     jar, made = tmp_path / "harness-0123456789abcdef.jar", tmp_path / "made"
     jar.touch()
     made.write_bytes(b"classes")
-    compiler_archive.keep(made, jar)
+    keep_compiler_archive(made, jar)
     return jar
 
 
@@ -57,16 +57,16 @@ def test_a_jvm_that_could_not_write_an_archive_is_no_failure(tmp_path: Path, kit
     """A JDK without an archive of its own writes none."""
     jar = tmp_path / "harness-0123456789abcdef.jar"
     jar.touch()
-    compiler_archive.keep(tmp_path / "missing", jar)
+    keep_compiler_archive(tmp_path / "missing", jar)
     assert not is_used(Launch(kit, jar, confined=True))
 
 
 def test_of_one_harness_a_single_archive_is_kept(jar: Path) -> None:
     """Other nodes may start compilers with it, and each further one would take 10 MB."""
-    first, again = archive_of(jar), jar.with_name("again")
+    again = jar.with_name("again")
     again.write_bytes(b"the same classes in another order")
-    compiler_archive.keep(again, jar)
-    assert archive_of(jar) == first
+    keep_compiler_archive(again, jar)
+    assert archive_of(jar).read_bytes() == b"classes"
 
 
 @pytest.mark.parametrize("damaged", [b"class", b"clusses", b""])
