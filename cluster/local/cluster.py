@@ -13,7 +13,7 @@ import os
 import shlex
 import signal
 from collections.abc import Callable, Collection, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -651,9 +651,12 @@ class LocalCluster:
         fronts = self.layout.gateway_ids()
         peers = [life.process for node, life in lives.items() if node not in fronts]
         gateways = [life.process for node, life in lives.items() if node in fronts]
-        from cluster.config import load
+        from cluster.config import WorkSettings, load
 
-        patience = load(self.config_file(GATEWAY)).work.drain_s + STOP_MARGIN_S
+        work = WorkSettings()
+        with suppress(ConfigError):  # a mistake in the file must not keep the nodes running
+            work = load(self.config_file(GATEWAY)).work
+        patience = work.drain_s + STOP_MARGIN_S
         killed = set(stop(gateways, patience))
         if not drain_peers:  # no gateway is left to take their results
             for peer in peers:

@@ -319,3 +319,10 @@ def test_a_node_that_does_not_exist_is_refused_with_the_highest_id(tmp_path: Pat
     cluster.make(Layout(peers=2, gateways=2))
     with pytest.raises(ConfigError, match=r"no node 4: the nodes are 0 \(the gateway\) to 3"):
         cluster.start(4)
+
+
+def test_down_works_with_an_invalid_node_yml(tmp_path):
+    cluster = LocalCluster(tmp_path)
+    cluster.make(Layout(peers=1))
+    cluster.config_file(0).write_text("limits: {wal_s: 3}\n")
+    assert cluster.down() == ()
