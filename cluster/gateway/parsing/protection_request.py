@@ -55,10 +55,11 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
 
 
 def check_grading_job(job: BatchedJob) -> None:
-    """Refuse a job of a `grade` that knows nothing of the default: it would count refused tests as failed."""
+    """Refuse a job of a command that expects less protection: it would count refused tests as failed."""
     tests = job.unit_tests
-    is_unstated = not isinstance(tests, bool) and tests.files is not UNSET and tests.protected is UNSET
-    if is_unstated and _GRADING_KEY.fullmatch(job.idempotency_key):
+    if isinstance(tests, bool) or tests.files is UNSET or tests.protected is False or tests.strict:
+        return
+    if _GRADING_KEY.fullmatch(job.idempotency_key):
         text = (
             "tests are now protected by default, so this command's grades could be wrong: update javacluster"
         )

@@ -118,7 +118,8 @@ class Policy:
         files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
         trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
-        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted)
+        # Without `strict`, a gateway of the last release lets a submission call a reference solution.
+        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted, strict=True)
 
     def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:
         """Add the classes that students write to a request's `unit_tests`."""

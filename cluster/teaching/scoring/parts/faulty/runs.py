@@ -193,7 +193,11 @@ class Versions:
         names = [name for each in declarations for name in each.types]
         package, classes = self._place(suite, {each.package for each in declarations})
         tests = UnitTestsAsked(
-            classes=tuple(classes), protected=self._allowed, trusted=self._trusted, submitted_classes=()
+            classes=tuple(classes),
+            protected=self._allowed,
+            trusted=self._trusted,
+            submitted_classes=(),
+            strict=True,
         )
         return _StudentSide(replace(self._options, files=files), tests, uploads, package, names)
 
