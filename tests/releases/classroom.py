@@ -5,7 +5,7 @@ import os
 import subprocess
 import sys
 
-from cluster.api.exercises import Enrolment
+from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.releases.differential.courses import build_course
@@ -38,13 +38,19 @@ class Classroom:
     """An exercise with these features, and students with a right, a wrong and a broken solution.
 
     The last release publishes it and grades each student once. Later attempts must get the same points.
+    With the owner's `token`, the gateway is already today's, and today's client publishes.
     """
 
-    def __init__(self, url, folder, features):
-        self._url, self._client = url, Client(url)
+    def __init__(self, url, folder, features, token=None):
+        self._url, self._client = url, Client(url, token=token)
         course = build_course(features)
         write_files(folder, course.files)
-        run_last_release("publish", f"--gateway={url}", f"--name={folder.name}", folder)
+        if token:
+            self._client.exercises.publish(
+                folder.name, self._client.prepare_exercise(folder)[0], RulesAsked()
+            )
+        else:
+            run_last_release("publish", f"--gateway={url}", f"--name={folder.name}", folder)
         self._exercise = self._client.exercises.find(folder.name).id
         self._solutions = course.students
         enrolled = self._client.exercises.enrol(self._exercise, map(Enrolment, self._solutions))

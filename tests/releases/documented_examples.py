@@ -21,6 +21,20 @@ REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
 LISTS_JOBS = re.compile(r"curl(?=.*/v1/jobs\?label=)")
 END = "=== end of block ==="
 
+UPGRADE_STEPS = {
+    "docs/teach/exams.md": (
+        ("END\njavacluster grade exam", "END\njavacluster grade --unprotected exam"),
+        ("protected: true\nstrict: true\n", "protected: true\nstrict: true\non_forbidden: stub\n"),
+    )
+}
+"""By page, the changelog's steps for today's command: a text, and what replaces its first occurrence."""
+
+WITHDRAWN = re.compile(r"^warning: .*(moodle\.csv replaces the grade|while hidden tests run)")
+"""Warnings whose cause is gone."""
+
+OUTDATED_COMMAND = "this command's grades could be wrong: update javacluster"
+"""The changelog's step for the release's own command, with which a page ends if it grades unit tests."""
+
 PRELUDE = r"""
 set -euo pipefail
 javacluster() {
@@ -82,6 +96,9 @@ def run_page(page, cluster, work, *, old_client):
     script = LISTS_JOBS.sub(f"curl -H 'Authorization: Bearer {cluster.token}'", script)
     if old_client:
         script = script.replace("= Client(gateway)", f"= Client(gateway, token={cluster.token!r})")
+    else:
+        for text, replacement in UPGRADE_STEPS.get(page, ()):
+            script = script.replace(text, replacement, 1)
     environment = {
         **os.environ,
         "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
@@ -112,8 +129,9 @@ def run_page(page, cluster, work, *, old_client):
         f"not printed: {line.strip()}"
         for (_, printed), part in zip(steps, parts[:-1], strict=False)
         for line in _find_missing(printed.replace(":8888", f":{cluster.http_port}"), part)
+        if old_client or not WITHDRAWN.match(line)
     ]
-    if len(parts) <= len(steps):
+    if len(parts) <= len(steps) and not (old_client and OUTDATED_COMMAND in parts[-1]):
         failures.append(f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}")
     return failures, output
 
