@@ -12,7 +12,7 @@ from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.folded_tokens import fold_tokens
 from cluster.source.java_text import find_imports
 from cluster.source.lexer import strip_code
-from cluster.source.text_flow import Call, TextFlow
+from cluster.source.text_flow import ANYWHERE, Call, Node, TextFlow
 
 _LISTING = re.compile(r"\b(?:listFiles|newDirectoryStream)\b|\.list\(|\bFiles\s*\.(?:walk|find)")
 READING = re.compile(
@@ -22,6 +22,8 @@ READING = re.compile(
 """Matches `qualifier.name` of the calls that read the file which an argument names."""
 _TOP_FOLDER = re.compile(r'(?:File|of|get|Resource|Property)\("(?:\.?/?|user\.dir)"\)')
 _PATHS = frozenset({"File", "Files", *file_api.PATH_CLASSES})
+_COLLECTING = re.compile(r"(List|Set|Map|Stream|Arrays|Arguments)\.\w+|\.arguments|.*\.\w+Source")
+"""Matches `qualifier.name` of the calls and annotations that only collect their arguments."""
 _FILE_LIBRARY = re.compile(r"(?!org\.junit\.)(org|com|net|io|javax)\.")
 _OWN_READERS = file_api.RESOURCE_READERS | {
     "Files",
@@ -39,11 +41,14 @@ class TextUses(NamedTuple):
         read: calls that read a file.
         passed: calls of any other code than the tests'.
         handed: calls of the program's methods and constructors.
+        listed: no other code than an array, a collection or an annotation; only if the tests read a file
+            whose name may come from there.
     """
 
     read: set[str]
     passed: set[str]
     handed: set[str]
+    listed: set[str]
 
 
 def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> TextUses:
@@ -55,9 +60,13 @@ def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> Te
     methods = {method.name for method in TextFlow(fold_tokens(program)).methods}
     classes = {name for text in program for name in read_declarations(text).types}
 
-    def select(is_wanted: Callable[[Call], object]) -> set[str]:
-        arguments = {argument.node for call in filter(is_wanted, flow.calls) for argument in call.arguments}
-        return {tokens[node].strip('"') for node in flow.find_origins(arguments) if isinstance(node, int)}
+    def trace(is_wanted: Callable[[Call], object]) -> set[Node]:
+        return flow.find_origins(
+            {each.node for call in filter(is_wanted, flow.calls) for each in call.arguments}
+        )
+
+    def spell(nodes: Iterable[Node]) -> set[str]:
+        return {tokens[node].strip('"') for node in nodes if isinstance(node, int)}
 
     def reads(call: Call) -> bool:
         return READING.fullmatch(f"{call.qualifier}.{call.name}") is not None
@@ -69,7 +78,12 @@ def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> Te
         has_receiver = call.qualifier in classes or call.qualifier == ")" or call.qualifier[:1].islower()
         return call.name in classes or (has_receiver and call.name in methods)
 
-    return TextUses(select(reads), select(passes), select(hands))
+    def gives_away(call: Call) -> bool:
+        return passes(call) and not _COLLECTING.fullmatch(f"{call.qualifier}.{call.name}")
+
+    read = trace(reads)
+    listed = spell(flow.find_origins([ANYWHERE])) - spell(trace(gives_away)) if ANYWHERE in read else set()
+    return TextUses(spell(read), spell(trace(passes)), spell(trace(hands)), listed)
 
 
 def may_read_files(tests: Iterable[str]) -> bool:

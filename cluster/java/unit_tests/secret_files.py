@@ -25,7 +25,9 @@ def list_secret_files(tests: UnitTests) -> list[str]:
     if tests.secret_files is not None:
         return sorted(set(names).intersection(tests.secret_files))
     with_tests = {source.text for source in tests.sources if declares_tests(source.text)}
-    return list_tests_own(sorted(with_tests), {source.text for source in tests.sources} - with_tests, names)
+    helpers = {source.text for source in tests.sources} - with_tests
+    # A program that needs such a file fails visibly. One that reads its expected values would pass unnoticed.
+    return list_tests_own(sorted(with_tests), helpers, names, with_listed=True)
 
 
 def find_planted(files: Iterable[DataFile], tests: UnitTests, secret: Collection[str]) -> set[str]:

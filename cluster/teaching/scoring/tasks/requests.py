@@ -119,7 +119,8 @@ class Requests:
         # Without a hidden unit test, the only job of unit tests gives the feedback too.
         self._secret_in_units = self._secret_paths | _select_paths(assignment, ONLY_HIDDEN_CASES)
         # Without `secret_files`, a worker keeps the files that the tests read from the program.
-        self._overrules_worker = bool(assignment.data and sort_test_texts(assignment.tests.values()).read)
+        texts = sort_test_texts(assignment.tests.values() if assignment.data else ())
+        self._overrules_worker = bool(texts.read or texts.listed)
         fixed = (file for file in assignment.data if not assignment.can_replace(file))
         self.fixed_data = {path: file.content for file in fixed for path in file.paths}
         self._common = replace(
