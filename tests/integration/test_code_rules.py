@@ -87,6 +87,19 @@ def test_rules_find_each_kind_of_use_with_its_line_and_nothing_that_javac_adds(g
     assert (grades["bo"].points, list_findings(grades["bo"])) == (2, [])
 
 
+def test_without_unit_tests_a_call_by_reflection_withholds_the_grade_but_a_lambda_does_not(grade):
+    main = "class Main {{ record R() {{ }} public static void main(String[] a) throws Exception {{ {} }} }}"
+    call = 'Class.forName("java.lang.Math").getMethod("abs", int.class).invoke(null, -1)'
+    grades = grade(
+        {"1.in": "", "1.out": "1"},
+        "rules: [{forbid: java.lang.Math.abs, penalty: all}]",
+        ann={"Main.java": main.format(f"System.out.print({call});")},
+        bo={"Main.java": main.format('Runnable r = () -> System.out.print("" + (a.length + 1)); r.run();')},
+    )
+    assert (grades["ann"].points, grades["bo"].points) == (None, 1)
+    assert "Main.java:1: java.lang.reflect.Method.invoke can evade the rules" in grades["ann"].trouble
+
+
 def test_a_submission_cannot_hide_a_use_from_the_rules(grade):
     use = "Object list = new Deck() == null ? null : new ArrayList<String>();"
     grades = grade(

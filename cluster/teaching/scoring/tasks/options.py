@@ -13,6 +13,17 @@ from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.settings import CompareSettings, Settings
 from cluster.wire.windows import Display
 
+INDIRECT_CALLS = (
+    "java.beans.EventHandler",
+    "java.beans.Statement",
+    "java.beans.XMLDecoder",
+    "java.lang.Class.newInstance",
+    "java.lang.invoke",
+    "java.lang.reflect.Constructor.newInstance",
+    "java.lang.reflect.Method.invoke",
+)
+"""With these, a program can call what a code rule forbids, without naming it."""
+
 
 def build_options(assignment: Assignment, environment: Environment, uploads: Uploads) -> RunRequest:
     """Return the JDK, limits, libraries and jars of an assignment's programs; jars are added to `uploads`."""
@@ -26,9 +37,9 @@ def build_options(assignment: Assignment, environment: Environment, uploads: Upl
 
 
 def choose_uses(assignment: Assignment) -> UsesAsked | UnsetType:
-    """Return `uses` of a request that runs a submission: the names that the code rules forbid."""
-    names = sorted({name for rule in assignment.settings.rules for name in rule.forbidden})
-    return UsesAsked(apis=tuple(names)) if names else UNSET
+    """Return `uses` of a request that runs a submission: the names that break or evade a code rule."""
+    names = {name for rule in assignment.settings.rules for name in rule.forbidden}
+    return UsesAsked(apis=tuple(sorted(names.union(INDIRECT_CALLS)))) if names else UNSET
 
 
 def add_unit_options(options: RunRequest, environment: Environment) -> RunRequest:

@@ -28,6 +28,7 @@ from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
 from cluster.teaching.scoring.points.responses import ProgramOutcome, merge_uses
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.options import INDIRECT_CALLS
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
 from cluster.wire.uses import ApiRemark, ApiRemarkKind, ApiUse, UseReport
@@ -102,6 +103,9 @@ class RuleScorer:
         self._root = rubric.assignment.source_root
         self._requests = ModuleRequests(rubric.assignment, environment).configure(rubric.policy)
         self._names = tuple(sorted({name for rule in self._rules for name in rule.forbidden + rule.allowed}))
+        # Protected unit tests have their own rules for reflection.
+        is_protected = rubric.policy.is_protected and bool(rubric.assignment.tests)
+        self._decided = INDIRECT_CALLS if is_protected else self._names
 
     def score(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[Part]:
         """Return the deduction for a program whose tests have these results."""
@@ -125,6 +129,11 @@ class RuleScorer:
         if isinstance(scan, ProgramOutcome):
             trouble = scan.message or scan.verdict
             return Part(NAME, None, 0.0, "not checked", trouble=trouble, job_verdict=scan.verdict)
+        for use in scan.found:
+            if use.api in INDIRECT_CALLS and not is_covered(_name_target(use), self._decided):
+                cause = f"{use.file.removeprefix(self._root)}:{use.line}: {use.api} can evade the rules"
+                trouble = f"{cause}: list it under `forbid` or `allow` of a rule"
+                return Part(NAME, None, 0.0, "not checked, because of reflection", trouble=trouble)
         findings: dict[tuple[str, int, str], Finding] = {}
         broken = [rule for rule in self._rules if any(_breaks(use, rule) for use in scan.found)]
         for rule in broken:

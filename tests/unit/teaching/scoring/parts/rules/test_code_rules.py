@@ -1,5 +1,6 @@
 """Code rules read the uses from the results of the tests, and compile the program only without a report."""
 
+import attrs
 import pytest
 
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
@@ -9,6 +10,7 @@ from cluster.teaching.scoring.parts.rules.code_rules import RuleScorer
 from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Item, Rubric
+from cluster.teaching.scoring.tasks.options import INDIRECT_CALLS
 from cluster.teaching.scoring.tasks.requests import Requests
 from cluster.teaching.scoring.tasks.result_cache import InMemory
 from cluster.teaching.scoring.tasks.task_results import look_up_result, store_result
@@ -23,10 +25,11 @@ SCANNER = ApiUse("java.util", "java.util.Scanner", "next", "Main.java", 4)
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
 
 
-def score(*results, items=()):
+def score(*results, items=(), rules=RULES):
     """Return the part, or the tasks of a further round."""
+    assignment = attrs.evolve(ASSIGNMENT, settings=Settings(rules=rules))
     try:
-        return next(RuleScorer(Rubric(ASSIGNMENT, items), ENVIRONMENT).score(PROGRAM, results))
+        return next(RuleScorer(Rubric(assignment, items), ENVIRONMENT).score(PROGRAM, results))
     except StopIteration as end:
         return end.value
 
@@ -34,13 +37,28 @@ def score(*results, items=()):
 def test_the_tests_job_asks_for_the_uses_outside_the_provided_files():
     (task,), _notes = Requests(ASSIGNMENT, ENVIRONMENT).tasks(PROGRAM)
     uses = task.request.uses
-    assert (uses.apis, uses.provided) == (("java.util",), ("Given.java",))
+    assert (uses.apis, uses.provided) == ((*INDIRECT_CALLS, "java.util"), ("Given.java",))
 
 
 def test_reported_uses_need_no_further_job():
     part = score(ProgramOutcome("ok", uses=UseReport((LIST, SCANNER))))
     assert part.points == -2
     assert [each.describe() for each in part.findings] == ["Main.java:3: java.util.ArrayList is not allowed"]
+
+
+@pytest.mark.parametrize(
+    ("rule", "points"),
+    [
+        (RULES[0], None),
+        (RuleSettings("java.util", allow="java.lang.reflect", penalty=2), 0),
+        (RuleSettings("java.lang.reflect.Method.invoke", penalty=2), -2),
+    ],
+)
+def test_a_call_by_reflection_withholds_the_points_until_a_rule_names_it(rule, points):
+    call = ApiUse("java.lang.reflect.Method.invoke", "java.lang.reflect.Method", "invoke", "Main.java", 3)
+    part = score(ProgramOutcome("ok", uses=UseReport((call,))), rules=(rule,))
+    assert part.points == points
+    assert part.trouble.startswith("Main.java:3: ") == (points is None)
 
 
 def test_a_use_that_only_the_job_with_hidden_tests_has_costs_points_and_shows_no_line():
@@ -64,7 +82,7 @@ def test_cached_input_output_tests_keep_their_uses():
 
 def test_a_program_whose_tests_report_no_uses_is_compiled_without_them():
     (task,) = score(ProgramOutcome("compile_error"))
-    assert (task.tests, task.request.uses.apis) == ((), ("java.util",))
+    assert (task.tests, task.request.uses.apis) == ((), (*INDIRECT_CALLS, "java.util"))
     assert task.request.files.keys() == {"Given.java", "Main.java"}
 
 
