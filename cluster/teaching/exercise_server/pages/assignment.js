@@ -36,7 +36,6 @@ import { splitter } from "./splitter.js";
 import { drawStatement } from "./statement.js";
 import { SubmissionReminder } from "./submission-reminder.js";
 import { drawSubmitCommand } from "./submit-command.js";
-import { messageOf } from "./text.js";
 
 const VIEWS = { task: "Task", code: "Code", results: "Results" };
 const POLL_DELAY_MS = 1000;
@@ -138,7 +137,7 @@ export class Assignment {
   #side = el("div", { id: "side", role: "region", tabindex: 0 });
   #submitButton = button({ id: "submit", class: "primary" }, () => this.#submit(), icon("submit"), "Submit");
   #switches = Object.entries(VIEWS).map(([name, label]) =>
-    button({ "data-view": name }, () => this.switchTo(name), label),
+    button({ "data-view": name }, () => this.#switchTo(name), label),
   );
 
   /**
@@ -194,7 +193,7 @@ export class Assignment {
     );
     document.addEventListener("visibilitychange", () => document.hidden || this.#refresh());
     window.addEventListener("beforeunload", (event) => this.#submitting && event.preventDefault());
-    this.switchTo("task");
+    this.#switchTo("task");
     this.#showView();
     this.#showLatest();
   }
@@ -207,7 +206,7 @@ export class Assignment {
   }
 
   /** @param {string} name */
-  switchTo(name) {
+  #switchTo(name) {
     if (name !== this.#root.dataset.view) this.#side.scrollTop = 0;
     this.#root.dataset.view = name;
     this.#side.setAttribute("aria-label", name === "results" ? VIEWS.results : VIEWS.task);
@@ -220,7 +219,7 @@ export class Assignment {
 
   /** A wide screen always shows the code. */
   showCode() {
-    if (!this.#playground.element.offsetParent) this.switchTo("code");
+    if (!this.#playground.element.offsetParent) this.#switchTo("code");
   }
 
   #listActions() {
@@ -381,11 +380,7 @@ export class Assignment {
       }
     } catch (error) {
       if (this.#shown !== number) return;
-      this.#showState(
-        `Attempt ${number} is stored, but can't be shown`,
-        `${capitalize(messageOf(error))}.`,
-        "caution",
-      );
+      this.#showState(`Attempt ${number} is stored, but can't be shown`, formatError(error), "caution");
       this.#refresh();
     }
   }
@@ -418,7 +413,7 @@ export class Assignment {
     this.#showView();
     this.#showState("Submitting", "Keep this page open.", "busy");
     this.#explainWait();
-    this.switchTo("results");
+    this.#switchTo("results");
     this.#result.focus({ preventScroll: true });
     this.#playground.workspace.updateNames();
     const retrying = () =>
@@ -440,11 +435,7 @@ export class Assignment {
       const unsure = error instanceof GatewayError && error.transient;
       this.#isUnconfirmed ||= unsure;
       const advice = unsure ? " Submit again: the same code uses only one attempt." : "";
-      this.#showState(
-        unsure ? "Not confirmed" : "Not submitted",
-        `${capitalize(messageOf(error))}.${advice}`,
-        "caution",
-      );
+      this.#showState(unsure ? "Not confirmed" : "Not submitted", formatError(error) + advice, "caution");
       this.#refresh();
     }
     this.#submitting = false;

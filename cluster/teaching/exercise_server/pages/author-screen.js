@@ -13,7 +13,7 @@ import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
 import { baseName, bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
-import { GatewayError } from "./requests.js";
+import { GatewayError, hasStatus } from "./requests.js";
 import { drawStatement } from "./statement.js";
 import { escapePattern, findEmptyCall, listRows, matches, setNames, TestRows } from "./test-rows.js";
 import { count, listNames } from "./text.js";
@@ -37,6 +37,10 @@ const TABS = {
   points: ["Grading", "Points and the time limit. An empty field has its grey value."],
   other: ["Other files", "Data, images, and assignment.yml with all settings."],
 };
+
+/** @type {(id: string, label: string) => HTMLElement} */
+const drawPane = (id, label) =>
+  el("div", { id, class: "view", role: "region", "aria-label": label, tabindex: 0 });
 
 /** @type {(tabs: HTMLElement, name: string) => void} */
 function markTab(tabs, name) {
@@ -95,20 +99,8 @@ export class AuthorScreen {
   #isGiven = el("input", { type: "checkbox" });
   #givenField = el("label", { id: "give-file" }, this.#isGiven, "Give this file to students");
   #sideTabs = el("nav", { class: "parts", "aria-label": "Preview and check" });
-  #preview = el("div", {
-    id: "statement-preview",
-    class: "view",
-    role: "region",
-    "aria-label": "Preview",
-    tabindex: 0,
-  });
-  #report = el("div", {
-    id: "check-report",
-    class: "view",
-    role: "region",
-    "aria-label": "Result",
-    tabindex: 0,
-  });
+  #preview = drawPane("statement-preview", "Preview");
+  #report = drawPane("check-report", "Result");
   #outdated = el("p", { class: "remark" }, "You have changed the exercise since this check.");
 
   /**
@@ -170,7 +162,7 @@ export class AuthorScreen {
   async load() {
     if (!this.#isLoaded) {
       this.#isLoaded = true;
-      await this.#settle().catch((error) => this.#showError(error));
+      await this.#settle().catch(this.#showError);
       this.#render();
     }
     const answers = this.#owner.answers.get(this.#draft.state.origin?.id ?? "")?.splice(0);
@@ -279,7 +271,7 @@ export class AuthorScreen {
     const patterns = paths.map(escapePattern);
     const others = this.#draft.listNames("show").filter((each) => !patterns.includes(each));
     setNames(this.#draft, "show", isGiven ? [...others, ...patterns] : others);
-    this.#writeSettings().catch((error) => this.#showError(error));
+    this.#writeSettings().catch(this.#showError);
   }
 
   /** @param {Check} check */
@@ -308,8 +300,7 @@ export class AuthorScreen {
     if (!(error instanceof Conflict)) return draw("Not ready to publish", text);
     /** These leave the conflict as it is.
      * @type {(label: string, action: () => Promise<unknown>) => HTMLElement} */
-    const drawStep = (label, action) =>
-      button({}, () => action().catch((each) => this.#showError(each)), label);
+    const drawStep = (label, action) => button({}, () => action().catch(this.#showError), label);
     const actions = el(
       "p",
       { class: "choices" },
@@ -322,9 +313,7 @@ export class AuthorScreen {
   }
 
   /** @param {unknown} error */
-  #showError(error) {
-    this.#notice.show(formatError(error), { error: true });
-  }
+  #showError = (error) => this.#notice.show(formatError(error), { error: true });
 
   /** @type {(check: Check, announcement?: string) => void} */
   #showCheck(check, announcement) {
@@ -345,7 +334,7 @@ export class AuthorScreen {
         await this.#draft.settle();
       } catch (error) {
         this.#showError(error);
-        if (tab !== "other" || !(error instanceof GatewayError) || error.status !== 422) return;
+        if (tab !== "other" || !hasStatus(error, 422)) return;
         this.#draft.dropRefusedChanges(); // the teacher has to edit the text
       }
     }
@@ -527,14 +516,12 @@ export class AuthorScreen {
     const isRemovable = (tab === "starter" || tab === "junit") && this.#draft.list(tab).length > 0;
     /** @type {[string, () => unknown]} */
     const removal = [`Remove all of “${TABS[tab][0]}”`, () => this.#code.removeAll()];
-    /** @param {unknown} error */
-    const fail = (error) => this.#showError(error);
     return [
-      ["Download as a zip file", () => this.#download().catch(fail)],
+      ["Download as a zip file", () => this.#download().catch(this.#showError)],
       ["Add images or data…", () => this.#addFiles()],
       ...(isRemovable ? [removal] : []),
-      ["Open other files…", () => this.#discard(true).catch(fail)],
-      ["Discard the changes…", () => this.#discard().catch(fail)],
+      ["Open other files…", () => this.#discard(true).catch(this.#showError)],
+      ["Discard the changes…", () => this.#discard().catch(this.#showError)],
     ];
   }
 
@@ -543,14 +530,14 @@ export class AuthorScreen {
     const add = async () => {
       this.#code.leave();
       const files = [...(input.files ?? [])];
-      await this.#draft.add(files, this.#owner.limits?.bytes_max ?? 0);
+      await this.#draft.add(files, this.#owner.limits.bytes_max);
       this.#fillEditor();
       await this.#drawPreview();
       const names = files.map(({ name }) => name);
       const text = `Added to the other files: ${names.join(", ")}. ${describeConverted(this.#draft.converted)}`;
       this.#notice.show(text, { action: ["Give to students", () => this.#give(names, true)] });
     };
-    input.addEventListener("change", () => add().catch((error) => this.#showError(error)));
+    input.addEventListener("change", () => add().catch(this.#showError));
     input.click();
   }
 

@@ -1,16 +1,12 @@
 // The result of Check: the tests with the solution's outputs, the warnings, and what students get.
 
 import { el, icon } from "./dom.js";
-import { formatPoints } from "./grade-notes.js";
+import { countPoints, drawRemark, formatPoints } from "./grade-notes.js";
 import { capitalize, drawText } from "./hints.js";
 import { count } from "./text.js";
 
 /** @param {string[]} texts */
-export const drawRemarks = (texts) =>
-  [...new Set(texts)].map((text) => el("p", { class: "remark" }, ...drawText(capitalize(text))));
-
-/** @param {number} points */
-const countPoints = (points) => `${formatPoints(points)} point${points === 1 ? "" : "s"}`;
+export const drawRemarks = (texts) => [...new Set(texts)].map((text) => drawRemark(text));
 
 /** @param {CheckReport} report */
 export function summarizeReport({ tests, points_max }) {

@@ -2,11 +2,9 @@
 
 import { el } from "./dom.js";
 import { labelField, showForm } from "./forms.js";
-import { capitalize, drawText } from "./hints.js";
+import { drawRemark, nameStudent } from "./grade-notes.js";
+import { capitalize } from "./hints.js";
 import { count, listNames, toBase64 } from "./text.js";
-
-/** @type {(text: string, kind?: string) => HTMLElement} */
-const drawRemark = (text, kind = "remark") => el("p", { class: kind }, ...drawText(capitalize(text)));
 
 /** @type {(question: ClassListPlan["questions"][0], answer: (isYes: boolean) => void) => HTMLElement} */
 export function drawQuestion({ key, text, is_return: isReturn }, answer) {
@@ -49,7 +47,7 @@ export function importClassList({ root, gateway }, course) {
           answers[question.key] = isYes;
         }),
       );
-    const names = listNames(students.map(({ id, name }) => (name ? `${name} (${id})` : id)));
+    const names = listNames(students.map(nameStudent));
     const counts = `${count(students.length, "student")}, ${added} new${names && `: ${names}`}.`;
     summary.replaceChildren(
       ...errors.map((error) => drawRemark(error, "bad")),

@@ -2,19 +2,12 @@
 
 import { downloadProject } from "./disk.js";
 import { button, el, iconButton } from "./dom.js";
+import { decodeFolder } from "./folder-draft.js";
 import { baseName, isSource } from "./project.js";
 
-/** @typedef {NonNullable<Attempt["submission"]>} Submission */
-
-/** @type {(submission: Submission) => ProjectFile[]} */
-function listFiles({ files, files_base64: binary }) {
-  /** @type {ProjectFile[]} */
-  const listed = [
-    ...Object.entries(files).map(([name, text]) => ({ name, text })),
-    ...Object.entries(binary).map(([name, base64]) => ({ name, text: "", base64 })),
-  ];
-  return listed.toSorted((one, other) => Number(isSource(other)) - Number(isSource(one)));
-}
+/** @param {NonNullable<Attempt["submission"]>} submission */
+const listFiles = (submission) =>
+  decodeFolder(submission).sort((one, other) => Number(isSource(other)) - Number(isSource(one)));
 
 /** Return the files of both attempts, each with its earlier text and the kind of its change.
  * @type {(files: ProjectFile[], earlier: ProjectFile[]) => ProjectFile[]} */

@@ -47,10 +47,10 @@ export function collectDoubts(doubts, students) {
 export async function decideDoubts({ root, owner }, exercise, doubts) {
   const { fields, read } = askDoubts(doubts);
   const title = "Points may be wrong";
-  const steps = owner?.limits ? "Publish your answers" : "The exercise's owner can publish the answers";
+  const steps = owner ? "Publish your answers" : "The exercise's owner can publish the answers";
   const text = `${steps}, and then regrade. Or open a student, and set the points yourself.`;
   const content = [el("p", {}, text), ...fields];
-  if (!owner?.limits) {
+  if (!owner) {
     for (const field of fields) field.toggleAttribute("disabled");
     return showMessage(root, title, ...content);
   }

@@ -36,14 +36,7 @@ export class DraftPanel {
   /** The last detail of the event `submission`. */
   #submission = "";
 
-  /**
-   * @param {object} parts
-   * @param {import("./student.js").StudentGateway} parts.gateway
-   * @param {import("./playground.js").Playground} parts.playground
-   * @param {import("./drafts.js").Drafts} parts.drafts
-   * @param {StoredDraft | null} parts.stored null if it could not be read
-   * @param {boolean} parts.practice
-   */
+  /** @param {import("./drafts.js").DraftParts & {practice: boolean}} parts */
   constructor({ gateway, playground, drafts, stored, practice }) {
     this.#gateway = gateway;
     this.#playground = playground;
@@ -144,20 +137,16 @@ export class DraftPanel {
     const shown = `${warning}\n${this.doubt}`;
     if (shown === this.#shown) return; // a redraw would take the focus, and be read aloud again
     this.#shown = shown;
-    /** @param {(offer: Offer) => void} action */
-    const withOffer = (action) => () => {
-      if (this.#offer) action(this.#offer);
-    };
+    // A click takes the offer of its own time, which may have the same text but newer code.
     /** @param {"take" | "decline"} choice */
-    const choose = (choice) =>
-      withOffer((offer) => {
-        offer[choice]();
-        this.#saveOrigin();
-        this.#playground.workspace.focus();
-      });
-    const compare = withOffer(({ name, getProject }) =>
-      this.#comparison.show(name, this.#playground.project, getProject()),
-    );
+    const choose = (choice) => () => {
+      this.#offer?.[choice]();
+      this.#saveOrigin();
+      this.#playground.workspace.focus();
+    };
+    const compare = () =>
+      this.#offer &&
+      this.#comparison.show(this.#offer.name, this.#playground.project, this.#offer.getProject());
     const rows = [];
     if (warning) rows.push(el("p", { class: "error" }, warning));
     if (this.#offer) {

@@ -2,7 +2,7 @@
 
 import { computeRevision, readOwnFiles } from "./drafts.js";
 import { formatDate } from "./grade-notes.js";
-import { GatewayError } from "./requests.js";
+import { GatewayError, hasStatus } from "./requests.js";
 import { messageOf } from "./text.js";
 
 /** A draft is saved after this pause in typing, and at least once in the longer time. */
@@ -42,13 +42,7 @@ export class DraftSync extends EventTarget {
   /** The time by which the current edits are due. */
   #deadline = Infinity;
 
-  /**
-   * @param {object} parts
-   * @param {import("./student.js").StudentGateway} parts.gateway
-   * @param {import("./playground.js").Playground} parts.playground
-   * @param {import("./drafts.js").Drafts} parts.drafts
-   * @param {StoredDraft | null} parts.stored null if it could not be read
-   */
+  /** @param {import("./drafts.js").DraftParts} parts */
   constructor({ gateway, playground, drafts, stored }) {
     super();
     this.#gateway = gateway;
@@ -169,8 +163,7 @@ export class DraftSync extends EventTarget {
 
   /** @param {unknown} error */
   #retry(error) {
-    const status = error instanceof GatewayError ? error.status : 0;
-    if (status === 409) {
+    if (hasStatus(error, 409)) {
       // The gateway works, and has another draft, about which the student must be asked.
       this.#clearFailures();
       this.#mustRead = true;

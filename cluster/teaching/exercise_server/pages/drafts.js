@@ -8,6 +8,9 @@ import { migrateOrigin } from "./migrations.js";
 import { baseName, isSource, parseProject } from "./project.js";
 import { SavedProjects } from "./saved.js";
 
+/** The parts of the students' page that work with a draft. `stored` is null if it could not be read.
+ * @typedef {{gateway: import("./student.js").StudentGateway, playground: import("./playground.js").Playground, drafts: Drafts, stored: StoredDraft | null}} DraftParts */
+
 /** @param {{name: string, text: string}} file */
 const identify = ({ name, text }) => `${packageOf(text)}/${baseName(name)}`;
 

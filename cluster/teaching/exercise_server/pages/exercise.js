@@ -1,44 +1,24 @@
 // The students' page: it reads the link, and shows the exercise or the reason why it can't.
 
-import { addAnnouncer } from "./announcer.js";
 import { Assignment, explainRefusal } from "./assignment.js";
-import { drawSizeMenu } from "./code-size.js";
 import { Countdown } from "./countdown.js";
 import { $, button, el } from "./dom.js";
 import { DraftPanel } from "./draft-panel.js";
 import { Drafts } from "./drafts.js";
 import { parseLink } from "./exercise-link.js";
-import { drawState } from "./grades.js";
-import { setUpLinkPage } from "./header.js";
-import { capitalize } from "./hints.js";
-import { mount } from "./mount.js";
+import { formatError } from "./grade-notes.js";
+import { mountLinkPage } from "./link-page.js";
 import { Playground } from "./playground.js";
 import { hasStatus } from "./requests.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { addHeightSplitter } from "./splitter.js";
 import { StudentGateway } from "./student.js";
 import { claimDrafts, Student } from "./student-storage.js";
-import { messageOf } from "./text.js";
 
 const OPENING_POLL_MS = 60_000;
 const NOT_STORED = "This browser can't keep a draft here. Submit or download your code before you leave.";
 
-setUpLinkPage();
-const { parent: root, createEditor } = await mount($("host"), "page", [
-  "exercise.css",
-  "statement.css",
-  "drafts.css",
-]);
-addAnnouncer(root);
-$("theme").before(drawSizeMenu(root));
-
-/** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
-function showState(title, text, kind, ...more) {
-  const state = drawState(title, text, kind);
-  state.setAttribute("role", "status");
-  state.append(...more);
-  root.replaceChildren(state);
-}
+const { root, createEditor, showState } = await mountLinkPage();
 
 /** Return the exercise once it has opened.
  * @param {StudentGateway} gateway */
@@ -80,12 +60,11 @@ async function start(link) {
   const parent = el("div", { id: "code" });
   root.replaceChildren(parent);
   root.classList.add("exercise");
-  const originals = [...resumed, drafts.original];
   const playground = new Playground({
     parent,
     gateway,
     saved: drafts,
-    originals,
+    originals: [...resumed, drafts.original],
     createEditor,
     notStored: NOT_STORED,
   });
@@ -104,15 +83,13 @@ async function start(link) {
   });
 }
 
-$("skip").addEventListener("click", (event) => event.preventDefault()); // the fragment is the credential
 const link = parseLink(location);
 if (link) {
   showState("Loading the exercise", "", "busy");
   await start(link).catch((error) => {
-    const text = `${capitalize(messageOf(error))}.`;
     const isRefused = hasStatus(error, 401);
     const retry = button({}, () => location.reload(), "Try again"); // a dropped student may be readmitted
-    showState(isRefused ? "No access" : "The exercise can't be loaded", text, "caution", retry);
+    showState(isRefused ? "No access" : "The exercise can't be loaded", formatError(error), "caution", retry);
   });
 } else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
 else {

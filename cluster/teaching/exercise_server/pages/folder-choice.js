@@ -85,26 +85,23 @@ export class FolderChoiceScreen {
   shown = [];
   #owner;
   #origin;
-  #limits;
   #isOpening = false;
   #notice = new Notice();
   #heading = el("h2", { tabindex: -1 });
 
   /**
    * @param {import("./owner.js").Owner} owner
-   * @param {AuthoringLimits} limits
    * @param {import("./folder-draft.js").Origin | null} origin
    * @param {string} reason why an exercise needs other files
    */
-  constructor(owner, limits, origin, reason = "") {
+  constructor(owner, origin, reason = "") {
     this.#owner = owner;
-    this.#limits = limits;
     this.#origin = origin;
     this.title = origin ? `Edit ${origin.name}` : "New exercise";
     this.#heading.textContent = origin ? "Open the exercise's files" : "How do you want to test?";
     const text =
       reason || "Each template is a small exercise that already works. You can mix the kinds of tests later.";
-    const templates = origin ? [] : limits.templates.map((kind) => this.#drawTemplate(kind));
+    const templates = origin ? [] : owner.limits.templates.map((kind) => this.#drawTemplate(kind));
     const content = [
       this.#heading,
       el("p", { class: "muted" }, text),
@@ -114,7 +111,7 @@ export class FolderChoiceScreen {
     sheet.addEventListener("dragover", (event) => event.preventDefault());
     sheet.addEventListener("drop", (event) => {
       event.preventDefault();
-      if (event.dataTransfer) this.#openPicked(listDropped(event.dataTransfer, limits));
+      if (event.dataTransfer) this.#openPicked(listDropped(event.dataTransfer, owner.limits));
     });
     this.parts = [el("div", { id: "toolbar" }, owner.drawBackButton()), this.#notice.element, sheet];
   }
@@ -151,7 +148,7 @@ export class FolderChoiceScreen {
       el(
         "p",
         { class: "muted" },
-        `Your tests and your solution, or a whole project: ${describeLimits(this.#limits)}.`,
+        `Your tests and your solution, or a whole project: ${describeLimits(this.#owner.limits)}.`,
       ),
       button({}, () => folder.click(), "Choose a folder"),
       button({}, () => archive.click(), "Choose a zip file"),
@@ -162,7 +159,7 @@ export class FolderChoiceScreen {
 
   /** @param {Picked[] | Promise<Picked[]>} picked */
   #openPicked(picked) {
-    this.#open(async () => describePicked(await picked, this.#limits));
+    this.#open(async () => describePicked(await picked, this.#owner.limits));
   }
 
   /** @param {() => Promise<object>} describe */

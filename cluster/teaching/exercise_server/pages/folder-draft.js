@@ -59,7 +59,7 @@ export function encodeFolder(name, files) {
   return { name, files: Object.fromEntries(texts), files_base64: Object.fromEntries(others) };
 }
 
-/** @type {(folder: OpenedFolder["folder"]) => ProjectFile[]} */
+/** @type {(folder: Omit<OpenedFolder["folder"], "name">) => ProjectFile[]} */
 export const decodeFolder = ({ files = {}, files_base64: others = {} }) => [
   ...Object.entries(files).map(([name, text]) => ({ name, text })),
   ...Object.entries(others).map(([name, base64]) => ({ name, text: "", base64 })),

@@ -24,6 +24,14 @@ const toProject = (files) => ({
   })),
 });
 
+/** Return null if the newest version was published without its files.
+ * @type {(gateway: TeacherGateway, exercise: string) => Promise<KeptFiles | null>} */
+const fetchKept = (gateway, exercise) =>
+  gateway.call("GET", `v1/exercises/${exercise}/files`).catch((error) => {
+    if (!concernsField(error, "$.folder")) throw error;
+    return null;
+  });
+
 export class FolderPublisher {
   #gateway;
   #draft;
@@ -73,12 +81,10 @@ export class FolderPublisher {
   /** Return the files of the newest version and of the draft, for a comparison. */
   async fetchBothVersions() {
     const { origin, files } = this.#draft.state;
-    /** @type {KeptFiles} */
-    const { folder } = await this.#gateway.call("GET", `v1/exercises/${origin?.id}/files`).catch((error) => {
-      if (!concernsField(error, "$.folder")) throw error;
+    const kept = await fetchKept(this.#gateway, origin?.id ?? "");
+    if (!kept)
       throw new Error("the other version was published without its files, so nothing can be compared");
-    });
-    return [toProject(decodeFolder(folder)), toProject(files)];
+    return [toProject(decodeFolder(kept.folder)), toProject(files)];
   }
 
   /** @type {(fields: {name: string, dry_run?: boolean}, replaced?: string) => Promise<PublishedFolder>} */
@@ -106,11 +112,7 @@ export class FolderPublisher {
     const sent = this.#unanswered;
     const stored = sent?.name === name && (await this.#listExercises()).find((each) => each.name === name);
     if (!sent || !stored) return "";
-    /** @type {KeptFiles | null} */
-    const kept = await this.#gateway.call("GET", `v1/exercises/${stored.id}/files`).catch((error) => {
-      if (!concernsField(error, "$.folder")) throw error;
-      return null;
-    });
+    const kept = await fetchKept(this.#gateway, stored.id);
     const folder = kept && encodeFolder(kept.folder.name, decodeFolder(kept.folder));
     return kept && JSON.stringify(folder) === JSON.stringify(sent.folder) ? kept.revision : "";
   }

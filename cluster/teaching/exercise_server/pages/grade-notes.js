@@ -1,7 +1,7 @@
 // Grades, their causes and the rules in words, for students and teachers. The gateway computes all grades.
 
 import { el } from "./dom.js";
-import { capitalize } from "./hints.js";
+import { capitalize, drawText } from "./hints.js";
 import { count, messageOf } from "./text.js";
 
 /** @typedef {{points: number | null, points_max: number | null}} Scored */
@@ -9,9 +9,12 @@ import { count, messageOf } from "./text.js";
 /** @param {number | null} points */
 export const formatPoints = (points) => (points ?? 0).toLocaleString([], { maximumFractionDigits: 2 });
 
+/** @param {number | null} points */
+export const countPoints = (points) => `${formatPoints(points)} point${points === 1 ? "" : "s"}`;
+
 /** @param {Scored} scored */
 export const formatScore = ({ points, points_max }) =>
-  `${formatPoints(points)} of ${formatPoints(points_max)} point${points_max === 1 ? "" : "s"}`;
+  `${formatPoints(points)} of ${countPoints(points_max)}`;
 
 /** @param {Scored | null} scored */
 export const formatShare = (scored) =>
@@ -35,7 +38,7 @@ export function formatDate(time, zone = true) {
   return /[\p{sc=Hebrew}\p{sc=Arabic}]/u.test(text) ? `\u2067${text}\u2069` : text;
 }
 
-/** @param {{id: string, name: string}} student */
+/** @param {{id: string, name?: string}} student */
 export const nameStudent = ({ id, name }) => (name ? `${name} (${id})` : id);
 
 /** @param {unknown} error */
@@ -97,6 +100,9 @@ export const drawFacts = (facts) =>
 
 /** @param {string} comment */
 export const drawComment = (comment) => comment && el("span", { class: "comment-text" }, comment);
+
+/** @type {(text: string, kind?: string) => HTMLElement} */
+export const drawRemark = (text, kind = "remark") => el("p", { class: kind }, ...drawText(capitalize(text)));
 
 /** @type {(text: string, kind?: string) => HTMLElement} */
 export const drawTag = (text, kind = "") => el("span", { class: `tag ${kind}` }, text);

@@ -63,9 +63,8 @@ export class GradebookScreen {
     this.#place = place;
     const { course, exercise } = page.view;
     const loadExport = async () => {
-      const path = `${exercisePath(place, "gradebook")}${place.course ? "&" : "?"}export=1`;
       /** @type {Gradebook} */
-      const book = await page.gateway.call("GET", path);
+      const book = await page.gateway.call("GET", exercisePath(place, "gradebook", "export"));
       return { name: book.exercise.name, table: book.export ?? [] };
     };
     const { owner } = page;
@@ -77,9 +76,9 @@ export class GradebookScreen {
       { id: "toolbar" },
       owner?.drawBackButton() ?? back,
       this.#task,
-      owner?.limits ? button({}, () => owner.edit(id), "Edit") : "",
+      owner ? button({}, () => owner.edit(id), "Edit") : "",
       owner ? button({}, () => owner.showLinks(id), "Links") : "",
-      owner ? button({}, () => this.#invite(), "Invite") : "",
+      owner ? button({}, () => this.exercise && invite(page, place, this.exercise), "Invite") : "",
       this.#changes,
       exportMenu(loadExport, this.#notice),
       el("span", { class: "gap" }),
@@ -125,9 +124,9 @@ export class GradebookScreen {
     const request = ++this.#requests;
     // In this order, the grades are at least as new as a regrade that has ended.
     /** @type {Regrade} */
-    const regrade = await this.#call("GET", "regrade");
+    const regrade = await this.#page.gateway.call("GET", exercisePath(this.#place, "regrade"));
     /** @type {Gradebook} */
-    const book = await this.#call("GET", "gradebook");
+    const book = await this.#page.gateway.call("GET", exercisePath(this.#place, "gradebook"));
     if (request !== this.#requests) return;
     this.#book = book;
     this.title = book.exercise.title;
@@ -158,11 +157,6 @@ export class GradebookScreen {
     );
   }
 
-  /** @type {(method: string, route: string, body?: object) => Promise<any>} */
-  #call(method, route, body) {
-    return this.#page.gateway.call(method, exercisePath(this.#place, route), body);
-  }
-
   /** Nothing changes an archived course.
    * @type {(groups: RuleGroup[], now: string) => (HTMLElement | string)[]} */
   #drawChanges(groups, now) {
@@ -183,7 +177,11 @@ export class GradebookScreen {
       this.#rows.some(FILTERS.unmarked.accepts) ? button({ class: "primary" }, mark, "Mark") : "",
       sealed.length ? drawChoice("Release…", sealed, release) : "",
       drawChoice("Rules", open, (group) => this.#finish(editRules(page, group), "The rules were saved.")),
-      button({}, () => this.#giveExtraTime(), "Extra time"),
+      button(
+        {},
+        () => this.#finish(giveExtraTime(page, this.#place.exercise ?? "", this.table.listed)),
+        "Extra time",
+      ),
       button({}, () => this.#reviewRegrade(), "Regrade"),
     ];
   }
@@ -319,23 +317,8 @@ export class GradebookScreen {
     else window.open(new URL(`exercises/${id}#${credential}`, gateway.url), "_blank", "noopener");
   }
 
-  #invite() {
-    if (this.exercise) invite(this.#page, this.#place, this.exercise);
-  }
-
-  #giveExtraTime() {
-    this.#finish(giveExtraTime(this.#page, this.#place.exercise ?? "", this.table.listed));
-  }
-
   #reviewRegrade() {
     const withCourses = new Set(this.#rows.map(({ course }) => course)).size > 1;
-    const path = exercisePath(this.#place, "regrade");
-    const pathOfAll = `${path}${this.#place.course ? "&" : "?"}all=1`;
-    const dialog = reviewRegrade(
-      this.#page.root,
-      (method, body, all) => this.#page.gateway.call(method, all ? pathOfAll : path, body),
-      withCourses,
-    );
-    this.#finish(dialog, "The regrade was applied.");
+    this.#finish(reviewRegrade(this.#page, this.#place, withCourses), "The regrade was applied.");
   }
 }

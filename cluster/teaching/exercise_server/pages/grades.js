@@ -7,6 +7,7 @@ import {
   describePenalty,
   drawComment,
   drawFacts,
+  drawRemark,
   drawTag,
   formatDate,
   formatPoints,
@@ -14,11 +15,13 @@ import {
   formatShare,
   listDeadlines,
 } from "./grade-notes.js";
-import { capitalize, drawText } from "./hints.js";
+import { capitalize } from "./hints.js";
 import { explainWithheld } from "./marks.js";
 import { findReference } from "./project.js";
 import { drawTest, drawTrace } from "./reports.js";
 import { count } from "./text.js";
+
+/** @typedef {import("./grade-notes.js").Scored} Scored */
 
 /** @param {StudentView} view */
 export function drawRules(view) {
@@ -51,7 +54,7 @@ export function drawBar(share) {
 
 /** Return a function that labels a test or a group. Their points are shown only if they add up to the total.
  * Otherwise the total is scaled, and they are only weights.
- * @type {(result: AttemptResult) => (part: {points: number | null, points_max: number | null}) => string} */
+ * @type {(result: AttemptResult) => (part: Scored) => string} */
 function chooseLabels(result) {
   const parts = [...result.tests, ...result.groups, ...result.parts].filter(
     ({ points_max }) => points_max !== null,
@@ -72,10 +75,10 @@ function chooseLabels(result) {
 }
 
 /** Return a link to a place such as `Bank.java:7`; null if the student has no such file.
- * @type {(location: string, workspace: SourceView) => HTMLElement | null} */
-function drawLocation(location, workspace) {
+ * @type {(location: string, workspace: SourceView, label?: string) => HTMLElement | null} */
+function drawLocation(location, workspace, label = location) {
   const found = findReference(workspace.project.files, `${location}:`);
-  return found && button({ class: "link" }, () => workspace.goTo(found.file, found.line), location);
+  return found && button({ class: "link" }, () => workspace.goTo(found.file, found.line), label);
 }
 
 /** Return a test's message without the line that its title repeats.
@@ -110,12 +113,8 @@ function drawGradedTest(test, label, workspace) {
 function drawPart({ name, points, points_max, passed, summary, details, findings }, label, workspace) {
   /** @param {GradedPart["findings"][0]} finding */
   const drawFinding = ({ file, line, message }) => {
-    const found = findReference(workspace.project.files, `${file}:${line || 1}:`);
     const place = line ? `${file}:${line}` : file;
-    const link = found
-      ? button({ class: "link" }, () => workspace.goTo(found.file, found.line), place)
-      : place;
-    return el("li", {}, link, ` ${message}`);
+    return el("li", {}, drawLocation(`${file}:${line || 1}`, workspace, place) ?? place, ` ${message}`);
   };
   return el(
     "li",
@@ -131,21 +130,22 @@ function drawPart({ name, points, points_max, passed, summary, details, findings
   );
 }
 
-/** @type {(title: string, text: string, kind: string) => HTMLElement} */
-export const drawState = (title, text, kind) =>
-  el("div", { class: `state ${kind}` }, el("h2", {}, title), el("p", {}, text));
+/** @type {(group: AttemptResult["groups"][0], label: string) => HTMLElement} */
+function drawGroup({ name, points }, label) {
+  const share = [!points && "not earned", label].filter(Boolean).join(", ") || "earned";
+  return el("li", { class: "test-head" }, el("b", {}, name), el("span", { class: "share" }, share));
+}
+
+/** @type {(title: string, text: string, kind: string, ...more: (HTMLElement | string)[]) => HTMLElement} */
+export const drawState = (title, text, kind, ...more) =>
+  el("div", { class: `state ${kind}` }, el("h2", {}, title), el("p", {}, text), ...more);
 
 /** Say that a test of a pending attempt has timed out.
  * @type {(timeout: AttemptTimeout, workspace: SourceView) => HTMLElement} */
 function drawTimeout({ location }, workspace) {
-  const state = drawState(
-    "A test has reached its time limit",
-    "Look for an endless loop. The other tests still run. Your submission is stored.",
-    "busy",
-  );
-  if (location)
-    state.append(el("p", {}, "It was stopped at ", drawLocation(location, workspace) ?? location));
-  return state;
+  const text = "Look for an endless loop. The other tests still run. Your submission is stored.";
+  const place = location && el("p", {}, "It was stopped at ", drawLocation(location, workspace) ?? location);
+  return drawState("A test has reached its time limit", text, "busy", place);
 }
 
 /** Return the first line of the compiler's first error; empty if it has only warnings.
@@ -188,51 +188,23 @@ export function drawResult({ result, timeout, late, sealed }, workspace, { rules
     ? "No test could run, because of a compile error."
     : `${count(blocked, "test")} could not run, because of a compile error.`;
   const remarks = [penalty || "", result.message, ...result.notes, blocked ? cause : ""].filter(Boolean);
-  /** @param {AttemptResult["groups"][0]} group */
-  const drawGroup = (group) =>
-    el(
-      "li",
-      { class: "test-head" },
-      el("b", {}, group.name),
-      el(
-        "span",
-        { class: "share" },
-        [!group.points && "not earned", label(group)].filter(Boolean).join(", ") || "earned",
-      ),
-    );
+  /** @type {<T extends Scored>(id: string, name: string, items: T[], draw: (item: T, label: string, workspace: SourceView) => HTMLElement) => HTMLElement} */
+  const drawList = (id, name, items, draw) =>
+    el("ul", { id, "aria-label": name }, ...items.map((item) => draw(item, label(item), workspace)));
+  const tally = `${passed} of ${count(tests.length, sealed ? "visible test" : "test")} passed`;
   return [
     el(
       "div",
       { class: `score${!sealed && points >= points_max ? " full" : ""}` },
       el("h2", { id: "points" }, headline),
-      tests.length && !nothingRan
-        ? el(
-            "span",
-            { class: "muted" },
-            `${passed} of ${count(tests.length, sealed ? "visible test" : "test")} passed`,
-          )
-        : "",
+      tests.length && !nothingRan ? el("span", { class: "muted" }, tally) : "",
       sealed ? "" : drawBar(points / (points_max || 1)),
     ),
-    ...remarks.map((text) => el("p", { class: "remark" }, ...drawText(capitalize(text)))),
+    ...remarks.map((text) => drawRemark(text)),
     compiler && el("pre", { id: "compiler" }, ...drawTrace(compiler, workspace)),
-    parts.length
-      ? el(
-          "ul",
-          { id: "parts", "aria-label": "Further parts of the score" },
-          ...parts.map((part) => drawPart(part, label(part), workspace)),
-        )
-      : "",
-    groups.length && !nothingRan
-      ? el("ul", { id: "groups", "aria-label": "Groups of tests" }, ...groups.map(drawGroup))
-      : "",
-    nothingRan
-      ? ""
-      : el(
-          "ul",
-          { id: "tests", "aria-label": "Tests" },
-          ...listed.map((test) => drawGradedTest(test, label(test), workspace)),
-        ),
+    parts.length ? drawList("parts", "Further parts of the score", parts, drawPart) : "",
+    groups.length && !nothingRan ? drawList("groups", "Groups of tests", groups, drawGroup) : "",
+    nothingRan ? "" : drawList("tests", "Tests", listed, drawGradedTest),
   ];
 }
 

@@ -10,7 +10,7 @@ import { numberField } from "./forms.js";
 import { formatDate, formatError, formatPoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
 import { drawLineComments } from "./marks.js";
-import { GatewayError } from "./requests.js";
+import { hasStatus } from "./requests.js";
 
 /** @typedef {import("./marks.js").LineComment} LineComment */
 
@@ -127,7 +127,7 @@ export class MarkSheet {
 
   /** @type {(refusal: unknown) => Promise<never>} */
   async #merge(refusal) {
-    if (!(refusal instanceof GatewayError && refusal.status === 409)) throw refusal;
+    if (!hasStatus(refusal, 409)) throw refusal;
     /** @type {Attempt} */
     const { marks } = await this.#call("GET", "");
     if (!marks || marks.revision === this.#saved?.revision) throw refusal;

@@ -21,7 +21,7 @@ import { formatError } from "./grade-notes.js";
 import { showOffer } from "./offer.js";
 import { showLinks } from "./publication.js";
 import { reviewRegrade } from "./regrade.js";
-import { concernsField, exercisePath } from "./requests.js";
+import { concernsField } from "./requests.js";
 import { StartScreen } from "./start-screen.js";
 import { showClassLinks } from "./student-links.js";
 
@@ -48,13 +48,11 @@ export class Owner {
 
   /**
    * @param {TeacherGateway} gateway
-   * @param {AuthoringLimits | null} limits null if the gateway reads no folders
-   * @param {string} refusal the reason for that
+   * @param {AuthoringLimits} limits
    */
-  constructor(gateway, limits, refusal = "") {
+  constructor(gateway, limits) {
     this.gateway = gateway;
     this.limits = limits;
-    this.refusal = refusal;
     window.addEventListener("beforeunload", (event) => {
       if (this.#listUnsaved().length) event.preventDefault();
       this.saveDrafts(); // while the browser asks
@@ -81,7 +79,7 @@ export class Owner {
       revision: "",
       saved: "",
     }));
-    const saved = this.limits ? await listSaved(this.gateway) : [];
+    const saved = await listSaved(this.gateway);
     return [...unsaved, ...saved.filter(({ id }) => !unsaved.some((other) => other.id === id))];
   }
 
@@ -91,7 +89,7 @@ export class Owner {
     const { view } = this.page;
     if (!scope) view.course = null;
     else if (view.course?.id !== scope) view.course = (await this.#fetchTerm(scope)).course;
-    const editor = edit && this.limits && (await this.#prepareEditor(edit, this.limits, opensOther));
+    const editor = edit && (await this.#prepareEditor(edit, opensOther));
     if (editor) return editor;
     if (scope || exercise) return null;
     this.#start ??= new StartScreen(this);
@@ -99,23 +97,22 @@ export class Owner {
   }
 
   /** Return nothing for a draft that was published or discarded. A saved draft may have changed in another tab.
-   * @type {(key: string, limits: AuthoringLimits, opensOther?: boolean) => Promise<AuthorScreen | FolderChoiceScreen | null>} */
-  async #prepareEditor(key, limits, opensOther) {
+   * @type {(key: string, opensOther?: boolean) => Promise<AuthorScreen | FolderChoiceScreen | null>} */
+  async #prepareEditor(key, opensOther) {
     const next = this.#next;
     this.#next = null;
     for (const [draft, screen] of this.#editors) {
       if (draft.key === key && (draft === next || !draft.saver.isSaved)) return screen;
       if (draft.saver.isSaved && !screen.parts[0].isConnected) this.#editors.delete(draft);
     }
-    if (key === NEW) return new FolderChoiceScreen(this, limits, null);
+    if (key === NEW) return new FolderChoiceScreen(this, null);
     if ((await listSaved(this.gateway)).some(({ id }) => id === key))
       return this.#addEditor(await FolderDraft.restore(this.gateway, key));
     if (!isExerciseKey(key)) return null;
     /** @type {Exercise} */
     const { id, name, version } = await this.gateway.call("GET", `v1/exercises/${key}`);
     const origin = { id, name, revision: `${id}.${version}` };
-    if (opensOther)
-      return new FolderChoiceScreen(this, limits, origin, "They replace its files when you publish.");
+    if (opensOther) return new FolderChoiceScreen(this, origin, "They replace its files when you publish.");
     try {
       /** @type {KeptFiles} */
       const { folder, revision } = await this.gateway.call("GET", `v1/exercises/${key}/files`);
@@ -124,7 +121,7 @@ export class Owner {
     } catch (error) {
       if (!concernsField(error, "$.folder")) throw error;
       const { shown = [] } = await this.gateway.call("GET", `v1/exercises/${key}/task`);
-      return Object.assign(new FolderChoiceScreen(this, limits, origin, NOT_KEPT), { shown });
+      return Object.assign(new FolderChoiceScreen(this, origin, NOT_KEPT), { shown });
     }
   }
 
@@ -139,10 +136,6 @@ export class Owner {
   edit(key, answers = []) {
     this.answers.set(key, answers);
     this.page.go({ edit: key });
-  }
-
-  createExercise() {
-    this.edit(NEW);
   }
 
   /** @type {(draft: FolderDraft, errors: string[]) => void} */
@@ -340,9 +333,6 @@ export class Owner {
   /** Regrade an exercise in all its courses, and show its gradebook.
    * @param {string} exercise */
   async regrade(exercise) {
-    const path = exercisePath({ exercise }, "regrade");
-    /** @type {Parameters<typeof reviewRegrade>[1]} */
-    const call = (method, body, all) => this.gateway.call(method, all ? `${path}?all=1` : path, body);
-    if (await reviewRegrade(this.page.root, call, true)) this.page.go({ scope: "", exercise });
+    if (await reviewRegrade(this.page, { exercise }, true)) this.page.go({ scope: "", exercise });
   }
 }

@@ -31,14 +31,12 @@ export const drawShare = (grade, kind = "") => el("td", { class: `number ${kind}
 /** @param {ChangedGrade[]} changes */
 function drawChanges(changes) {
   const withCourses = new Set(changes.map(({ course }) => course)).size > 1;
-  const rows = changes.map(({ id, name, course_name, before, after, effect }) => {
-    return {
-      name,
-      facts: [id, withCourses && course_name],
-      before,
-      cells: [drawShare(after, KINDS[effect])],
-    };
-  });
+  const rows = changes.map(({ id, name, course_name, before, after, effect }) => ({
+    name,
+    facts: [id, withCourses && course_name],
+    before,
+    cells: [drawShare(after, KINDS[effect])],
+  }));
   return [
     el("p", { id: "effects" }, `${count(changes.length, "grade")} would change.`),
     drawGradeTable(rows),

@@ -67,13 +67,12 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
     return groups.filter(Boolean).map((who) => ({ who, rules }));
   });
   opening.follow(course.select, course.name, practice);
-  const send = () => {
-    return publish({
+  const send = () =>
+    publish({
       name: name.value.trim(),
       course: course.read()?.name,
       rules: { ...readFields(rules), opens: opening.read(), practice: practice.checked },
     });
-  };
   const practiceText = "Practice link: anyone who has it can submit, and nothing is recorded";
   const content = [
     el("p", { class: "muted" }, `${summarizeReport(report)}.`),
@@ -84,7 +83,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
     ...rules.map(drawField),
     el("div", { class: "options" }, el("label", {}, practice, practiceText)),
     opening.notice,
-    limits?.has_platform ? el("p", {}, "Nobody in a learning platform can see it until you offer it.") : "",
+    limits.has_platform ? el("p", {}, "Nobody in a learning platform can see it until you offer it.") : "",
   ];
   return showForm(page.root, { title: `Publish ${report.title}`, content, action: "Publish now", send });
 }
@@ -111,54 +110,40 @@ export function publishNextVersion({ page }, { exercise, report }, publish) {
 export function showLinks(owner, exercise, title) {
   const { root } = owner.page;
   const { id, practice_credential: credential, outdated } = exercise;
-  /** @type {(label: string, action: () => unknown, kind?: string) => HTMLElement} */
-  const drawStep = (label, action, kind = "") => {
+  /** @type {(text: string, step: HTMLElement) => HTMLElement} */
+  const drawRow = (text, step) => el("li", {}, el("span", {}, text), step);
+  /** @type {(text: string, label: string, action: () => unknown, kind?: string) => HTMLElement} */
+  const drawStep = (text, label, action, kind = "") => {
     const proceed = () => {
       root.querySelector("dialog")?.close();
       action();
     };
-    return button({ class: kind }, proceed, label);
+    return drawRow(text, button({ class: kind }, proceed, label));
   };
-  /** @type {(text: string, step: HTMLElement) => HTMLElement} */
-  const drawRow = (text, step) => el("li", {}, el("span", {}, text), step);
   const courses = exercise.courses.filter(({ platform, archived }) => !platform && !archived);
   const hint = "Anyone who has this link can submit. Nothing is recorded.";
+  /** @param {ExerciseCourse} course */
+  const drawCourse = (course) => {
+    const text = `${course.name} has ${count(course.students, "student")}.`;
+    return course.students
+      ? drawStep(text, "Students' links", () => owner.showClassLinks(course))
+      : drawStep(text, "Add students", () => owner.addStudents(course), "primary");
+  };
+  const [state, change] = credential ? ["on", "off"] : ["off", "on"];
+  const older = `An older version has graded ${count(outdated, "attempt")}.`;
   const steps = [
-    outdated
-      ? drawRow(
-          `An older version has graded ${count(outdated, "attempt")}.`,
-          drawStep("Regrade…", () => owner.regrade(id), "primary"),
-        )
-      : "",
-    ...courses.map((course) =>
-      drawRow(
-        `${course.name} has ${count(course.students, "student")}.`,
-        course.students
-          ? drawStep("Students' links", () => owner.showClassLinks(course))
-          : drawStep("Add students", () => owner.addStudents(course), "primary"),
-      ),
-    ),
-    exercise.courses.length
-      ? ""
-      : drawRow(
-          "To keep grades, it needs a course.",
-          drawStep("Add to a course…", () => owner.addToCourse(exercise)),
-        ),
-    owner.limits?.has_platform
-      ? drawRow(
-          "A learning platform's course needs a code.",
-          drawStep("Offer…", () => owner.offer([id])),
-        )
-      : "",
+    outdated > 0 && drawStep(older, "Regrade…", () => owner.regrade(id), "primary"),
+    ...courses.map(drawCourse),
+    !exercise.courses.length &&
+      drawStep("To keep grades, it needs a course.", "Add to a course…", () => owner.addToCourse(exercise)),
+    owner.limits.has_platform &&
+      drawStep("A learning platform's course needs a code.", "Offer…", () => owner.offer([id])),
     drawRow(
       "A trial uses no attempt, and gives no grade.",
       button({}, () => owner.tryExercise(id), "Try as a student"),
     ),
-    drawRow(
-      `The practice link is ${credential ? "on" : "off"}.`,
-      drawStep(credential ? "Turn it off" : "Turn it on", () => owner.setPractice(id, !credential)),
-    ),
-  ];
+    drawStep(`The practice link is ${state}.`, `Turn it ${change}`, () => owner.setPractice(id, !credential)),
+  ].filter((step) => step !== false);
   return showMessage(
     root,
     title,

@@ -5,6 +5,7 @@ import { button, el } from "./dom.js";
 import { formatError, formatPoints, scalePoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
 import { drawGradeTable, drawShare } from "./preview.js";
+import { exercisePath } from "./requests.js";
 import { count } from "./text.js";
 
 const POLL_MS = 1000;
@@ -58,8 +59,8 @@ export function describeRegrade({ state, version, attempts, pending }) {
 }
 
 /** Start a regrade or join the one in progress, and return whether the teacher has applied it.
- * @type {(parent: ParentNode, call: (method: string, body?: object, all?: boolean) => Promise<Regrade>, withCourses: boolean) => Promise<boolean>} */
-export async function reviewRegrade(parent, call, withCourses) {
+ * @type {(page: TeacherPage, place: Place, withCourses: boolean) => Promise<boolean>} */
+export async function reviewRegrade({ root, gateway }, place, withCourses) {
   /** @type {Regrade | undefined} */
   let regrade;
   /** @type {Promise<boolean> | undefined} */
@@ -78,7 +79,7 @@ export async function reviewRegrade(parent, call, withCourses) {
   );
   /** @type {(method: string, body?: object) => void} */
   const decide = (method, body) => {
-    decision = call(method, body).then(
+    decision = gateway.call(method, exercisePath(place, "regrade"), body).then(
       () => {
         dialog.close();
         return method === "PATCH";
@@ -103,7 +104,7 @@ export async function reviewRegrade(parent, call, withCourses) {
     "Restore the higher points",
   );
   const apply = button({ class: "primary", hidden: true }, confirm, "Apply");
-  const { dialog, closed } = openDialog(parent, {
+  const { dialog, closed } = openDialog(root, {
     ...{ id: "regrade", title: "Regrade", content: [status, progress, preview, options, error] },
     ...{ leave: "Close", actions: [again, restore, discard, apply] },
   });
@@ -130,7 +131,10 @@ export async function reviewRegrade(parent, call, withCourses) {
     again.disabled = true;
     for (let method = "POST"; dialog.open; method = "GET") {
       try {
-        regrade = await call(method, undefined, all && method === "POST");
+        regrade = await gateway.call(
+          method,
+          exercisePath(place, "regrade", all && method === "POST" ? "all" : ""),
+        );
         hasAll ||= all;
         error.textContent = "";
         draw();

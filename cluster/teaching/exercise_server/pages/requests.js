@@ -67,7 +67,9 @@ export class ExerciseGateway extends Gateway {
   }
 }
 
-/** Return the path of a route below an exercise, for one course or for all.
- * @type {(place: Place, route?: string) => string} */
-export const exercisePath = ({ exercise, course }, route = "") =>
-  `v1/exercises/${exercise}${route && `/${route}`}${course ? `?course=${course}` : ""}`;
+/** Return the path of a route below an exercise, for one course or for all, and perhaps with a flag.
+ * @type {(place: Place, route?: string, flag?: string) => string} */
+export function exercisePath({ exercise, course }, route = "", flag = "") {
+  const query = [course && `course=${course}`, flag && `${flag}=1`].filter(Boolean).join("&");
+  return `v1/exercises/${exercise}${route && `/${route}`}${query && `?${query}`}`;
+}

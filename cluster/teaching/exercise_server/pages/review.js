@@ -254,10 +254,7 @@ export class ReviewScreen {
   /** @type {(attempt: Attempt, details: StudentDetails) => void} */
   #openSheet({ number, submission, marks }, { student, manual = {} }) {
     const { gateway } = this.#page;
-    const path = exercisePath(
-      { exercise: this.#place.exercise },
-      `students/${student.number}/attempts/${number}`,
-    );
+    const path = `v1/exercises/${this.#place.exercise}/students/${student.number}/attempts/${number}`;
     const sheet =
       sheets.get(path) ??
       new MarkSheet({
@@ -344,8 +341,8 @@ export class ReviewScreen {
     if (this.#isArchived(student))
       return [el("span", { class: "muted" }, "The course is archived, so its grades can't change.")];
     return [
-      button({}, () => this.#edit("extension"), "Extension"),
-      button({}, () => this.#edit("points"), "Points and comment"),
+      button({}, () => this.#edit(editExtension), "Extension"),
+      button({}, () => this.#edit(editPoints), "Points and comment"),
     ];
   }
 
@@ -449,18 +446,11 @@ export class ReviewScreen {
     );
   }
 
-  /** @param {"extension" | "points"} kind */
-  async #edit(kind) {
-    const details = this.#details;
-    if (!details) return;
-    /** @type {import("./corrections.js").CallStudent} */
-    const call = (method, body) => this.#call(method, "", body);
-    const dialog = (kind === "extension" ? editExtension : editPoints)(this.#page, details, call);
-    await finishChange(
-      this.#page,
-      this.#notice,
-      dialog,
-      `Saved for ${details.student.name || details.student.id}.`,
-    );
+  /** @param {typeof editPoints} edit */
+  async #edit(edit) {
+    if (!this.#details) return;
+    const { name, id } = this.#details.student;
+    const dialog = edit(this.#page, this.#details, (method, body) => this.#call(method, "", body));
+    await finishChange(this.#page, this.#notice, dialog, `Saved for ${name || id}.`);
   }
 }

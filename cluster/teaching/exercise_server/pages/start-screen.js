@@ -3,7 +3,7 @@
 import { Notice } from "./dialogs.js";
 import { button, el, icon, redraw } from "./dom.js";
 import { NEW } from "./folder-draft.js";
-import { drawTag, formatDate, formatError, formatPoints } from "./grade-notes.js";
+import { countPoints, drawTag, formatDate } from "./grade-notes.js";
 import { drawText } from "./hints.js";
 import { count } from "./text.js";
 
@@ -54,6 +54,10 @@ function drawItem(open, title, facts, ...more) {
   return el("li", {}, button({ class: "plain item" }, open, el("b", {}, title), details), ...more);
 }
 
+/** @type {(symbol: Parameters<typeof icon>[0], text: string, label: string, action: () => unknown) => HTMLElement} */
+const drawAction = (symbol, text, label, action) =>
+  button({ class: "plain", "aria-label": label }, action, icon(symbol), text);
+
 export class StartScreen {
   title = "Exercises and courses";
   busy = false;
@@ -68,18 +72,11 @@ export class StartScreen {
   constructor(owner) {
     this.#owner = owner;
     const create = button({ class: "primary" }, () => owner.edit(NEW), icon("add"), "New exercise");
-    const refusal = owner.limits ? "" : el("p", { class: "remark" }, ...drawText(formatError(owner.refusal)));
     const createCourse = button({}, () => owner.createCourse(), icon("add"), "New course");
     const columns = el(
       "div",
       { id: "start" },
-      el(
-        "section",
-        {},
-        el("div", { class: "head" }, this.#heading, owner.limits ? create : ""),
-        refusal,
-        this.#exercises,
-      ),
+      el("section", {}, el("div", { class: "head" }, this.#heading, create), this.#exercises),
       el("section", {}, el("div", { class: "head" }, el("h2", {}, "Courses"), createCourse), this.#courses),
     );
     this.parts = [this.#notice.element, el("div", { class: "sheet" }, columns)];
@@ -125,14 +122,12 @@ export class StartScreen {
   /** @param {Draft} draft */
   #drawDraft(draft) {
     const { id, title, saved } = draft;
-    const discard = () => this.#owner.discardSaved(draft);
     return drawItem(
       () => this.#owner.edit(id),
       title || "New exercise",
       ["Continue to edit", saved ? `saved ${formatDate(saved, false)}` : "not saved"],
       drawTag("unfinished", "caution"),
-      saved &&
-        button({ class: "plain", "aria-label": `Discard ${title}` }, discard, icon("remove"), "Discard"),
+      saved && drawAction("remove", "Discard", `Discard ${title}`, () => this.#owner.discardSaved(draft)),
     );
   }
 
@@ -144,7 +139,7 @@ export class StartScreen {
     const facts = [
       name,
       courses.map((course) => course.name).join(", "),
-      `${formatPoints(points_max)} point${points_max === 1 ? "" : "s"}`,
+      countPoints(points_max),
       count(attempts, "attempt"),
       courses.length < 2 && (closed ? "closed" : deadline && `due ${formatDate(deadline, false)}`),
     ];
@@ -156,20 +151,8 @@ export class StartScreen {
       exercise.notes ? drawTag("publish again", "caution") : "",
       outdated ? drawTag("to regrade") : "",
       isUnfinished ? drawTag("unfinished", "caution") : "",
-      button(
-        { class: "plain", "aria-label": `Links of ${title}` },
-        () => owner.showLinks(id),
-        icon("share"),
-        "Links",
-      ),
-      owner.limits
-        ? button(
-            { class: "plain", "aria-label": `Edit ${title}` },
-            () => owner.edit(id),
-            icon("rename"),
-            "Edit",
-          )
-        : "",
+      drawAction("share", "Links", `Links of ${title}`, () => owner.showLinks(id)),
+      drawAction("rename", "Edit", `Edit ${title}`, () => owner.edit(id)),
     );
   }
 

@@ -4,6 +4,7 @@ import { formatCsv } from "./csv.js";
 import { button, download, el } from "./dom.js";
 import { labelField, showMessage } from "./forms.js";
 import { OWN_URL } from "./gateway.js";
+import { nameStudent } from "./grade-notes.js";
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 
@@ -68,11 +69,7 @@ export function showClassLinks(parent, { course, students: all }) {
   const separator = (0.5).toLocaleString().includes(",") ? ";" : ",";
   const save = () =>
     download(`${course.name}-links.csv`, formatCsv([["ID", "Name", "Link"], ...rows], separator));
-  const select = el(
-    "select",
-    {},
-    ...rows.map(([id, name]) => el("option", {}, name ? `${name} (${id})` : id)),
-  );
+  const select = el("select", {}, ...students.map((student) => el("option", {}, nameStudent(student))));
   const link = drawLinkField("Link", rows[0][2]);
   select.addEventListener("change", () => link.show(rows[select.selectedIndex][2]));
   return showMessage(

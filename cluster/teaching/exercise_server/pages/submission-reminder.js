@@ -13,7 +13,7 @@ const describeFiles = (project) =>
 
 /** Dispatches `submission` on the workspace when the code's state changes. The detail is `submitted` for the code of
  * the latest attempt, `unsubmitted` for other work, and else empty. */
-export class SubmissionReminder extends EventTarget {
+export class SubmissionReminder {
   #gateway;
   #playground;
   #drafts;
@@ -27,14 +27,8 @@ export class SubmissionReminder extends EventTarget {
    * @type {Map<string, number>} */
   #numbers = new Map();
 
-  /**
-   * @param {object} parts
-   * @param {import("./student.js").StudentGateway} parts.gateway
-   * @param {import("./playground.js").Playground} parts.playground
-   * @param {import("./drafts.js").Drafts} parts.drafts
-   */
+  /** @param {Omit<import("./drafts.js").DraftParts, "stored">} parts */
   constructor({ gateway, playground, drafts }) {
-    super();
     this.#gateway = gateway;
     this.#playground = playground;
     this.#drafts = drafts;

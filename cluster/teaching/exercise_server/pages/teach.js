@@ -1,18 +1,14 @@
 // The teacher's page: it reads the link or asks for the token, moves between the screens, and refreshes them.
 // The place is kept in the history's state, because the fragment is the credential and a frame may have no storage.
 
-import { addAnnouncer } from "./announcer.js";
-import { drawSizeMenu } from "./code-size.js";
 import { $, button, el } from "./dom.js";
 import { INTERRUPTED } from "./forms.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { GradebookScreen } from "./gradebook.js";
-import { drawState } from "./grades.js";
-import { setUpLinkPage } from "./header.js";
 import { drawText } from "./hints.js";
-import { mount } from "./mount.js";
+import { mountLinkPage } from "./link-page.js";
 import { Owner } from "./owner.js";
-import { ExerciseGateway, GatewayError, hasStatus } from "./requests.js";
+import { ExerciseGateway, hasStatus } from "./requests.js";
 import { hasUnsavedMarks, ReviewScreen } from "./review.js";
 import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
 import { drawTokenForm } from "./start-screen.js";
@@ -33,25 +29,7 @@ const UNPUBLISHED =
 
 const warnOfMarks = () => (hasUnsavedMarks() ? "You have marks that are not saved." : "");
 
-setUpLinkPage();
-const { parent: root, createEditor } = await mount($("host"), "page", [
-  "exercise.css",
-  "statement.css",
-  "drafts.css",
-  "teach.css",
-  "author.css",
-]);
-addAnnouncer(root);
-$("theme").before(drawSizeMenu(root));
-
-/** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
-function showState(title, text, kind, ...more) {
-  const state = drawState(title, text, kind);
-  state.setAttribute("role", "status");
-  state.append(...more);
-  root.classList.remove("exercise");
-  root.replaceChildren(state);
-}
+const { root, createEditor, showState } = await mountLinkPage("teach.css", "author.css");
 
 /** @type {(error: unknown, retry: () => unknown) => void} */
 function showFailure(error, retry) {
@@ -184,8 +162,7 @@ class Router {
   }
 }
 
-$("skip").addEventListener("click", (event) => {
-  event.preventDefault(); // the fragment is the credential
+$("skip").addEventListener("click", () => {
   /** @type {HTMLElement | null} */ (
     root.querySelector("tbody [tabindex='0'], #side, .sheet button, .parts button, #token")
   )?.focus();
@@ -215,9 +192,8 @@ async function openStartPage(gateway) {
   try {
     owner = new Owner(gateway, await gateway.call("GET", "v1/authoring"));
   } catch (error) {
-    if (!(error instanceof GatewayError) || ![401, 403].includes(error.status)) throw error;
-    if (error.status === 401) return askForToken(gateway);
-    owner = new Owner(gateway, null, error.message);
+    if (hasStatus(error, 401)) return askForToken(gateway);
+    throw error;
   }
   selectTeacher(gateway.token);
   const isSignedIn = beginSession({

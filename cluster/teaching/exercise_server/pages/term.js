@@ -4,6 +4,7 @@ import { ClassMenu } from "./class-menu.js";
 import { exportMenu } from "./csv.js";
 import { Notice } from "./dialogs.js";
 import { button, el, redraw } from "./dom.js";
+import { NEW } from "./folder-draft.js";
 import { confirmChange, finishChange } from "./forms.js";
 import { drawTag, formatDate, formatPoints, formatShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
@@ -109,7 +110,7 @@ export class TermScreen {
     const links = students.length ? button({}, () => owner.showClassLinks(course), "Students' links") : "";
     if (course.archived) return [links, invitation, copy];
     return [
-      owner.limits ? button({ class: "primary" }, () => owner.createExercise(), "New exercise") : "",
+      button({ class: "primary" }, () => owner.edit(NEW), "New exercise"),
       button({}, () => owner.addExercise(term), "Add an exercise"),
       button({}, () => owner.addStudents(course), "Add students"),
       links,
