@@ -222,8 +222,7 @@ class Exercises(TeacherCalls):
 
     def adjust(self, exercise: str, student: int, changes: AdjustmentsAsked) -> StudentDetails:
         """Set or remove a student's own deadline, attempts, points or comment."""
-        path = _locate_student(exercise, student)
-        return self._call("PATCH", path, StudentDetails, changes)
+        return self._call("PATCH", _locate_student(exercise, student), StudentDetails, changes)
 
     def erase(self, exercise: str, ids: Iterable[str], *, dry_run: bool = False) -> ClassChange:
         """Delete all data of the students with these ids who are in no course."""
@@ -258,22 +257,20 @@ class Exercises(TeacherCalls):
 
         With `everything`, the attempts that the current version has graded run again too.
         """
-        if not everything:
-            return self._call_regrade("POST", exercise, course)
-        path = f"{_locate(exercise)}/regrade{_select(course)}{'&' if course else '?'}all=1"
-        return self._call("POST", path, Regrade)
+        flag = f"{'&' if course else '?'}all=1" if everything else ""
+        return self._call("POST", _locate_regrade(exercise, course) + flag, Regrade)
 
     def get_regrade(self, exercise: str, course: str = "") -> Regrade:
         """Return the progress of a regrade, and its effect on the students whose results are complete."""
-        return self._call_regrade("GET", exercise, course)
+        return self._call("GET", _locate_regrade(exercise, course), Regrade)
 
     def apply_regrade(self, exercise: str, confirmation: RegradeConfirmation, course: str = "") -> Regrade:
         """Store the new points, and send them to the learning platform."""
-        return self._call_regrade("PATCH", exercise, course, confirmation)
+        return self._call("PATCH", _locate_regrade(exercise, course), Regrade, confirmation)
 
     def discard_regrade(self, exercise: str, course: str = "") -> Regrade:
         """Discard the results of a regrade that are not yet applied."""
-        return self._call_regrade("DELETE", exercise, course)
+        return self._call("DELETE", _locate_regrade(exercise, course), Regrade)
 
     def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S, name: str = "") -> TeacherLink:
         """Return an expiring credential for the teacher's page of an exercise; `name` is its holder's."""
@@ -284,10 +281,6 @@ class Exercises(TeacherCalls):
         """Return a code with which an instructor brings exercises into one course of a learning platform."""
         return self._call("POST", OFFERS, Offer, OfferAsked(exercises))
 
-    def _call_regrade(self, method: str, exercise: str, course: str, body: object = None) -> Regrade:
-        path = f"{_locate(exercise)}/regrade{_select(course)}"
-        return self._call(method, path, Regrade, body)
-
 
 def _locate(exercise: str) -> str:
     return f"{EXERCISES}/{check_id(exercise, 'an exercise')}"
@@ -295,6 +288,10 @@ def _locate(exercise: str) -> str:
 
 def _locate_draft(exercise: str, student: int, punctual: bool) -> str:
     return _locate_student(exercise, student) + ("/draft/punctual" if punctual else "/draft")
+
+
+def _locate_regrade(exercise: str, course: str) -> str:
+    return f"{_locate(exercise)}/regrade{_select(course)}"
 
 
 def _locate_student(exercise: str, student: int) -> str:

@@ -15,7 +15,6 @@ from cluster.teaching.scoring.model.files import Entry
 
 
 def is_archive(path: Path) -> bool:
-    """Whether a file has the ending of an archive."""
     return strip_archive_ending(path.name) != path.name
 
 

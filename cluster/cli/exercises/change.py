@@ -22,7 +22,7 @@ from cluster.cli.exercises.rule_options import (
 )
 from cluster.cli.exercises.students import describe_student, print_student
 from cluster.cli.exercises.tables import count_changed_grades, format_points, print_preview
-from cluster.cli.exercises.targets import Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, exercise_in_course
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.printing import print_warnings
 from cluster.formatting import pluralize, shown
@@ -42,8 +42,7 @@ def _convert_points(_ctx: click.Context, _option: click.Parameter, text: str | N
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.option("--student", metavar="ID", help="Only this student.  [default: the owner of a personal link]")
 @rule_options
 @click.option("--points", metavar="N", callback=_convert_points, help="Replace one student's grade.")
@@ -98,8 +97,7 @@ def change(
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @json_option
 def close(target: Target, course: str | None) -> None:
     """Close an exercise: students can only read their attempts."""
@@ -107,8 +105,7 @@ def close(target: Target, course: str | None) -> None:
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @json_option
 def reopen(target: Target, course: str | None) -> None:
     """Open a closed exercise again."""
@@ -116,8 +113,7 @@ def reopen(target: Target, course: str | None) -> None:
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @json_option
 def release(target: Target, course: str | None) -> None:
     """Give students and platforms the sealed results and the marks now.

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, Protocol
+from typing import Any
 
 import click
 
@@ -25,18 +25,14 @@ from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import shown
 
-
-class _Change(Protocol):
-    def __call__(self, *, dry_run: bool) -> ClassChange: ...
-
+_Change = Callable[..., ClassChange]
+"""Takes the keyword `dry_run`."""
 
 _confirmation_options = combine(
     click.option("--yes", is_flag=True, help="Do not ask for confirmation."),
     click.option("--dry-run", is_flag=True, help="Show the effect, but change nothing."),
     json_option,
 )
-
-
 _students_argument = click.argument("students", metavar="STUDENT...", nargs=-1)
 
 

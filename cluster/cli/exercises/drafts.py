@@ -5,15 +5,14 @@ from __future__ import annotations
 import click
 
 from cluster.api.times import format_time
-from cluster.cli.exercises.targets import Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, exercise_in_course
 from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.cli.printing import print_warnings
 from cluster.formatting import shown
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.argument("student", required=False)
 @click.option("--punctual", is_flag=True, help="Take the last draft from before the student's deadline.")
 @click.option("--accept", is_flag=True, help="Grade it as an attempt with the time of its last change.")

@@ -11,7 +11,7 @@ import click
 from cluster.cli.csv_files import decimal_option, select_dialect, write_csv
 from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.stored_submissions import list_files
-from cluster.cli.exercises.targets import Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, exercise_in_course
 from cluster.errors import EnvironmentFault
 from cluster.formatting import pluralize
 from cluster.teaching.class_grading.reports.results_folder import choose_name
@@ -23,8 +23,7 @@ _STUDENTS = "students"
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @decimal_option
 @click.argument("folder", type=click.Path(path_type=Path, file_okay=False))
 def export(target: Target, course: str | None, decimal: str | None, folder: Path) -> None:

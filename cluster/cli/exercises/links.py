@@ -19,21 +19,20 @@ from cluster.cli.exercises.targets import Target, exercise_argument
 from cluster.cli.json_output import json_option, print_json, wants_json
 from cluster.cli.options import combine
 from cluster.cli.printing import print_advice, print_warnings
-from cluster.client.exercises import Exercises, Link
+from cluster.client.exercises import Link
 from cluster.config.node import is_loopback
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
 from cluster.teaching.class_grading.reports.csv_output import Dialect, encode_rows
 from cluster.teaching.class_grading.students.class_list import ClassList, read_class_list
-from cluster.teaching.class_grading.students.enrolments import (
-    Known,
-    Plan,
-    adopt_id_column,
-    plan_enrolments,
-)
+from cluster.teaching.class_grading.students.enrolments import Known, Plan, adopt_id_column, plan_enrolments
 from cluster.teaching.scoring.gradebook.student_identity import Change
 
 _CHANGES_SHOWN = 20
+_LOOPBACK = (
+    "These links have the address {}, so they work only on this computer. For links that students can open, "
+    "see docs/operate/one-server.md"
+)
 
 
 @attrs.frozen
@@ -101,7 +100,11 @@ def links(target: Target, **options: Any) -> None:
             ]
         )
     page = str(Link(exercise.public_url or target.link.gateway, exercise.id))
-    enrol = partial(_enrol, cluster, exercise.id)
+
+    def enrol(enrolments: Sequence[Enrolment], id_column: str) -> list[Student]:
+        found = _select_own(cluster.enrol(exercise.id, enrolments, id_column=id_column))
+        return [found[each.id] for each in enrolments]
+
     give_links(Roster("exercise", page, exercise.id_column, known, enrol), **options)
 
 
@@ -131,20 +134,10 @@ def give_links(
         sys.stdout.buffer.flush()
     print_json({"students": [{"id": each, "name": name, "link": link or None} for each, name, link in rows]})
     print_advice([_summarize(plan, roster), *plan.warnings])
-    _warn_of_loopback(roster.page)
+    if is_loopback(host := urlsplit(roster.page).hostname or ""):
+        print_warnings([_LOOPBACK.format(host)])
     if unanswered:
         _refuse(unanswered, changed)
-
-
-def _warn_of_loopback(page: str) -> None:
-    host = urlsplit(page).hostname or ""
-    if is_loopback(host):
-        print_warnings(
-            [
-                f"These links have the address {host}, so they work only on this computer. For links that "
-                "students can open, see docs/operate/one-server.md"
-            ]
-        )
 
 
 def _summarize(plan: Plan, roster: Roster) -> str:
@@ -183,14 +176,6 @@ def _refuse(changes: Sequence[Change], answer: str | None) -> NoReturn:
         f"{len({each.entry for each in changes})} student(s) got no link, because these changes need your "
         f"confirmation. {' '.join(remedies)} In a terminal, the command asks about each student"
     )
-
-
-def _enrol(
-    cluster: Exercises, exercise: str, enrolments: Sequence[Enrolment], id_column: str
-) -> list[Student]:
-    """Return the student of each enrolment."""
-    found = _select_own(cluster.enrol(exercise, enrolments, id_column=id_column))
-    return [found[each.id] for each in enrolments]
 
 
 def _select_own(students: Iterable[Student]) -> dict[str, Student]:

@@ -8,7 +8,7 @@ from msgspec import UNSET
 from cluster.api.gradebook import MarksAsked
 from cluster.cli.exercises.rule_options import NONE, parse_number
 from cluster.cli.exercises.students import describe_student, print_student
-from cluster.cli.exercises.targets import Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, exercise_in_course
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
@@ -27,8 +27,7 @@ def _convert_parts(
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.option("--student", metavar="ID", help="The student.  [default: the owner of a personal link]")
 @click.option("--author", metavar="NAME", help="Your name, for the history of the grade.")
 @click.option("--replace", is_flag=True, help="Replace points that someone has given before.")

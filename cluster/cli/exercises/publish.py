@@ -11,18 +11,11 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import click
-from msgspec import UNSET
-from msgspec.structs import asdict
 
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
 from cluster.cli.assignment_files import announce_assignment, pass_source
-from cluster.cli.exercises.rule_options import (
-    ask_rules,
-    format_link,
-    print_exercise,
-    rule_options,
-)
+from cluster.cli.exercises.rule_options import format_link, list_changes, print_exercise, rule_options
 from cluster.cli.exercises.tables import count_changed_grades, print_preview
 from cluster.cli.exercises.targets import check_course_name, connect, select_course
 from cluster.cli.exercises.version_options import Options, inherit_options, read_kept_files
@@ -113,10 +106,8 @@ def publish(
     selected = _select_course(cluster, name, course)
     options = Options(tuple(filter(None, show)) if show else None, unprotected, keep_files)
     if replaced := cluster.exercises.find(name):
-        offered = _find_course(replaced, selected)
-        options = inherit_options(
-            cluster.exercises, replaced.id, offered.id if offered else "", source, options
-        )
+        course_id = offered.id if (offered := _find_course(replaced, selected)) else ""
+        options = inherit_options(cluster.exercises, replaced.id, course_id, source, options)
     keep_files = stated.keep_files if options.keep_files is None else options.keep_files
     has_options = bool(options.show or options.unprotected)
     kept = read_kept_files(assignment, has_options=has_options) if keep_files else None
@@ -136,9 +127,9 @@ def publish(
     for grade in verified:
         print_advice(cluster.advise_time_limit(grade))
     print_warnings(name_origin(warnings, source, assignment))
-    asked = ask_rules(rules)
+    changes = list_changes(rules)
     if dry_run:
-        previewed = _preview(cluster.exercises, name, version, asked, selected)
+        previewed = _preview(cluster.exercises, name, version, changes, selected)
         print_json({"link": None, "exercise": previewed, **_describe_version(version)})
         return
     earlier = cluster.exercises.find(name)
@@ -148,13 +139,12 @@ def publish(
         if not sys.stdin.isatty():
             raise ConfigError(shown(f"nothing was published: to replace {name}, pass --yes"))
         click.confirm(shown(f"Replace {name}?"), abort=True, err=True)
+    asked = RulesAsked(**changes)
     exercise = cluster.exercises.publish(name, version, asked, course=selected.name, course_id=selected.id)
     _report(exercise, is_dry_run=False)
     print_exercise(url, exercise)
     print_json({"link": format_link(url, exercise), "exercise": exercise, **_describe_version(version)})
-    if exercise.rules.practice or exercise.students:
-        return
-    if selected.id:
+    if exercise.rules.practice or exercise.students or selected.id:
         return
     if course:
         links = f"javacluster courses links {shlex.quote(course)} CLASS.csv"
@@ -230,7 +220,7 @@ def _select_course(cluster: Client, exercise: str, text: str | None) -> _CourseN
 
 
 def _preview(
-    cluster: Exercises, name: str, version: Version, rules: RulesAsked, course: _CourseName
+    cluster: Exercises, name: str, version: Version, changes: dict[str, Any], course: _CourseName
 ) -> Exercise | None:
     """Print what publishing would change, and return the gateway's preview if it has one.
 
@@ -241,18 +231,14 @@ def _preview(
         if earlier:
             _warn_of_replacement(cluster, earlier, course, version)
             exercise = cluster.publish(
-                name, version, rules, course=course.name, course_id=course.id, dry_run=True
+                name, version, RulesAsked(**changes), course=course.name, course_id=course.id, dry_run=True
             )
             _report(exercise, is_dry_run=True)
             return exercise
     except Rejected as error:
         print_warnings([f"The gateway would refuse this publication: {error}"])
-    print_warnings(check_deadline(Rules(**_list_rules(rules)).end, datetime.now(UTC)))
+    print_warnings(check_deadline(Rules(**changes).end, datetime.now(UTC)))
     return None
-
-
-def _list_rules(rules: RulesAsked) -> dict[str, Any]:
-    return {name: value for name, value in asdict(rules).items() if value is not UNSET}
 
 
 def _find_course(exercise: Exercise, course: _CourseName) -> ExerciseCourse | None:

@@ -13,7 +13,7 @@ from cluster.api.exercises import Exercise
 from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
 from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.tables import format_points, print_student_table
-from cluster.cli.exercises.targets import Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import Target, exercise_in_course
 from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError, Unavailable
@@ -27,8 +27,7 @@ _REPORT_S = 10.0
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.option(
     "--all",
     "everything",
@@ -89,7 +88,7 @@ def regrade(
         click.echo(f"Nothing to regrade: no attempt has the points of a version before {started.version}")
         click.echo("With --all, the attempts run again although the tests have not changed", err=True)
         return
-    versions = _name_versions(target, course_id, started)
+    versions = _name_versions(target.exercise, course_id, started.version)
     click.echo(f"Regrading {pluralize(started.attempts, 'attempt')} with {versions}", err=True)
     preview = _wait(target, course_id, started)
     if preview.state != "ready":
@@ -157,14 +156,9 @@ def _list_older_versions(exercise: Exercise) -> list[str]:
     return warnings
 
 
-def _name_versions(target: Target, course: str, regrade: Regrade) -> str:
-    exercise = target.exercise
+def _name_versions(exercise: Exercise, course: str, version: int) -> str:
     versions = {exercise.default_version, *(each.version for each in exercise.courses if not each.archived)}
-    return (
-        f"version {regrade.version}"
-        if course or versions <= {0, regrade.version}
-        else "their courses' versions"
-    )
+    return f"version {version}" if course or versions <= {0, version} else "their courses' versions"
 
 
 def _restore_higher(target: Target, course: str, regrade: Regrade, *, yes: bool) -> Sequence[RegradedStudent]:

@@ -9,7 +9,7 @@ from typing import Any
 
 import click
 
-from cluster.api.exercises import ATTEMPTS_MAX, Exercise, Rules, RulesAsked
+from cluster.api.exercises import ATTEMPTS_MAX, Exercise, Rules
 from cluster.api.times import format_time
 from cluster.cli.exercises.time_parser import EXAMPLE, parse_time
 from cluster.cli.json_output import extend_fields
@@ -29,7 +29,6 @@ def parse_number(text: str) -> float | None:
 
 
 def name_option(rule: str) -> str:
-    """Return the option that sets a rule."""
     return f"--{rule.replace('_', '-')}"
 
 
@@ -80,17 +79,12 @@ rule_options = combine(
     _time_option("--reveal", help="Time from which students see why hidden tests failed."),
     _time_option("--release", help="Time from which students and platforms get sealed results and marks."),
 )
-"""The command gets these options as keywords for `ask_rules`."""
+"""The command gets these options as keywords for `list_changes`."""
 
 
 def list_changes(options: Mapping[str, Any]) -> dict[str, Any]:
     """Return the options that were given, with None for `none`."""
     return {name: None if each == NONE else each for name, each in options.items() if each is not None}
-
-
-def ask_rules(options: Mapping[str, Any]) -> RulesAsked:
-    """Return the changes that the options ask for."""
-    return RulesAsked(**list_changes(options))
 
 
 def describe_rules(rules: Rules) -> str:

@@ -44,7 +44,6 @@ class StoredWork:
 
 
 def list_files(attempt: Attempt) -> dict[str, bytes]:
-    """Return the files of an attempt by their paths."""
     if (sent := attempt.submission) is None:
         return {}
     return {**{name: text.encode() for name, text in sent.files.items()}, **sent.files_base64}

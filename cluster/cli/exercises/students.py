@@ -15,7 +15,7 @@ from cluster.cli.csv_files import decimal_option, output_option, select_dialect,
 from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.rule_options import describe_rules
 from cluster.cli.exercises.tables import format_points, print_student_table
-from cluster.cli.exercises.targets import StudentT, Target, course_option, exercise_argument
+from cluster.cli.exercises.targets import StudentT, Target, exercise_in_course
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.printing import print_table, print_warnings
 from cluster.formatting import number, shown
@@ -23,8 +23,7 @@ from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabula
 
 
 @click.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.option("--student", metavar="ID", help="Show this student's rules, and each change of their grade.")
 @output_option
 @decimal_option

@@ -23,7 +23,7 @@ from cluster.api.exercises import (
 from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
-from cluster.cli.printing import print_warnings
+from cluster.cli.printing import print_advice, print_warnings
 from cluster.client.calls import PATIENCE_S, POLL_S
 from cluster.client.errors import NO_RESPONSE
 from cluster.client.exercises import StudentClient
@@ -79,11 +79,9 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     selection = _read_note(note)
     if view and view.refusal and (dry_run or not selection):  # an earlier command may have come in time
         raise JobError(f"{view.title}: {view.refusal}")
-    selection = selection or (
-        _Selection(frozenset(file.name for file in view.files if file.locked), view.grades_tests)
-        if view
-        else _Selection()
-    )
+    if view and not selection:
+        selection = _Selection(frozenset(file.name for file in view.files if file.locked), view.grades_tests)
+    selection = selection or _Selection()
     files = _read_files(folder, selection.locked, tests=selection.tests)
     action = "would submit" if dry_run else "submitting"
     _print_files(f"{view.title}: {action}" if view else action, [*files])
@@ -186,11 +184,9 @@ def _print_standing(view: StudentView) -> None:
 
 def _print_files(heading: str, names: list[str]) -> None:
     if len(names) <= NAMED_MAX:
-        click.echo(shown(f"{heading} {abbreviate(names)}"), err=True)
-        return
-    click.echo(shown(f"{heading} {len(names)} files:"), err=True)
-    for name in names:
-        click.echo(shown(f"  {name}"), err=True)
+        print_advice([f"{heading} {abbreviate(names)}"])
+    else:
+        print_advice([f"{heading} {len(names)} files:", *(f"  {name}" for name in names)])
 
 
 def _print_doubts(link: str, view: StudentView, files: Mapping[str, bytes]) -> bool:
@@ -276,7 +272,6 @@ def _check_size(path: Path, files: Collection[Path]) -> None:
 
 
 def read_sources(files: Mapping[str, bytes]) -> dict[str, str]:
-    """Return the texts of the Java sources among the files."""
     return {
         name: decode_source(content).text
         for name, content in files.items()

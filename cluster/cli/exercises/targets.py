@@ -14,12 +14,7 @@ import msgspec
 from cluster import client
 from cluster.api.exercises import PAGE, Exercise, ExerciseCourse, Student
 from cluster.api.gradebook import COURSE_PAGE, Course, CourseStudent, CourseTable
-from cluster.cli.options import (
-    Command,
-    choose_for_link,
-    local_cluster,
-    location_options,
-)
+from cluster.cli.options import Command, choose_for_link, combine, local_cluster, location_options
 from cluster.cli.printing import print_warnings
 from cluster.client.exercises import Exercises, Link, parse_link
 from cluster.client.teacher_calls import ID
@@ -49,11 +44,7 @@ def is_link(text: str) -> bool:
 
 
 class Target(msgspec.Struct, frozen=True):
-    """The exercise of a command.
-
-    Attributes:
-        link: has the credential of the argument, if that was a link with one.
-    """
+    """The exercise of a command. `link` has the credential of the argument, if that was a link with one."""
 
     cluster: client.Client
     link: Link
@@ -61,7 +52,6 @@ class Target(msgspec.Struct, frozen=True):
 
     @property
     def exercises(self) -> Exercises:
-        """The client for the tenant's exercises."""
         return self.cluster.exercises
 
     @property
@@ -229,4 +219,5 @@ def _add_target(name: str, find: Callable[[str, str | None, Path], object], comm
 
 
 exercise_argument = partial(_add_target, "exercise", find_target)
+exercise_in_course = combine(exercise_argument, course_option)
 course_argument = partial(_add_target, "course", _find_course)

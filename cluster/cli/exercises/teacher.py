@@ -17,7 +17,7 @@ from cluster.cli.exercises.marks import mark
 from cluster.cli.exercises.regrade import regrade
 from cluster.cli.exercises.rule_options import describe_exercise, describe_rules, print_exercise
 from cluster.cli.exercises.students import students
-from cluster.cli.exercises.targets import Target, connect, course_option, exercise_argument, find_target
+from cluster.cli.exercises.targets import Target, connect, exercise_argument, exercise_in_course, find_target
 from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
@@ -71,8 +71,7 @@ def list_exercises(directory: Path, gateway: str | None) -> None:
 
 
 @exercises.command("open")
-@exercise_argument
-@course_option
+@exercise_in_course
 @hours_option
 @name_option
 @json_option
@@ -129,8 +128,7 @@ def delete(target: Target, *, yes: bool) -> None:
 
 
 @exercises.command()
-@exercise_argument
-@course_option
+@exercise_in_course
 @click.argument("student", required=False)
 def revoke(target: Target, course: str | None, student: str | None) -> None:
     """Invalidate the link of the student with the ID STUDENT. The attempts stay.
