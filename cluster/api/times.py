@@ -16,6 +16,11 @@ def round_time(seconds: Time) -> Time:
     return seconds if seconds is None else round(seconds, DIGITS)
 
 
+def convert_unix_time(seconds: float) -> datetime:
+    """Return a moment for a response, to the millisecond."""
+    return datetime.fromtimestamp(round(seconds, 3), UTC)
+
+
 def format_time(time: datetime) -> str:
     """Return a time with its offset, to the second: a deadline of 23:59 ends at 23:59:00."""
     return f"{time:%Y-%m-%d %H:%M:%S} {'UTC' if time.tzinfo is UTC else f'{time:%z}'}"

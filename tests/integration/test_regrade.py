@@ -78,7 +78,11 @@ def store_graded_attempts(address, exercise):
     )
     with closing(engine):
         with engine.transaction():
-            students = [each for each in exercises.list_students(engine.execute, exercise) if each.platform]
+            students = [
+                each
+                for each in exercises.select_students(engine.execute, exercises.Selection(exercise))
+                if each.platform
+            ]
         for at, student in enumerate(students):
             result = AttemptResult(float(choose_factor(at) == WRONG), 1.0)
             with engine.transaction():

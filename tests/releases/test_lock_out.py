@@ -38,7 +38,9 @@ NEWER = "newer release (format 11"
 def last(database):
     """Runs code of the last release. The store has an exercise, and only today's code has opened it."""
     with database.transaction() as engine:
-        record = exercises.ExerciseRecord("e", "", "bank", "Bank", 1, 10.0, False, Rules(late_penalty=10))
+        record = exercises.ExerciseRecord(
+            "e", "", "bank", exercises.VersionRecord(1, "Bank", 10.0, False), Rules(late_penalty=10)
+        )
         exercises.add_version(engine, record, b"")
     with start_process(database) as run:
         assert run(IMPORTS) is None

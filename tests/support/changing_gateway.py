@@ -16,7 +16,7 @@ from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret
-from cluster.teaching.exercise_server.service.quota_monitor import POLL_S
+from cluster.teaching.exercise_server.service.monitor import POLL_S
 from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
 from tests.support.fake_gateway import OWNER_TOKEN
 from tests.support.node_config import node_document

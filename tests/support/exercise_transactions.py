@@ -29,7 +29,12 @@ from cluster.teaching.exercise_server.store import (
     rosters,
     standings,
 )
-from cluster.teaching.exercise_server.store.exercises import Admission, ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import (
+    Admission,
+    ExerciseRecord,
+    Selection,
+    VersionRecord,
+)
 from cluster.teaching.exercise_server.store.purge import purge_exercises
 
 PLATFORM = "https://lms.test"
@@ -40,11 +45,11 @@ RESULT = AttemptResult(7.0, 10.0)
 
 
 def make_exercise(name, version=1):
-    return ExerciseRecord(name, name, name, "Bank", version, 10.0, True, Rules())
+    return ExerciseRecord(name, name, name, VersionRecord(version, "Bank", 10.0, True), Rules())
 
 
 def find_student(store, name):
-    return exercises.list_students(store.engine.execute, name)[0]
+    return exercises.select_students(store.engine.execute, exercises.Selection(name))[0]
 
 
 def find_course(store, name):
@@ -80,7 +85,7 @@ def change_rules(store, name):
     exercises.pin(execute, name, None)
     exercises.set_id_column(execute, name, "id")
     courses.update(execute, course)
-    courses.set_own_rules(execute, offering)
+    courses.set_own_rules(execute, offering, offering.own_rules)
     courses.pin(execute, offering, None)
     standings.set_stale(execute, Selection(name), is_stale=True)
 
@@ -88,7 +93,7 @@ def change_rules(store, name):
 def save_draft(store, name):
     student = find_student(store, name)
     drafts.write(store.engine.execute, [drafts.NewDraft(student, drafts.DraftRecord("r1", NOW, b"draft"))])
-    drafts.mark(store.engine.execute, student.id, "r1", is_submitted=False)
+    drafts.mark(store.engine.execute, student.id, "r1")
 
 
 def submit(store, name):
@@ -110,7 +115,7 @@ def record_grade(store, name):
     standings.record(execute, {student.id: standings.RecordedGrade(7.0, 10.0, "source", 1)})
     change = GradeChange(TIME, 7.0, 10.0, "attempt", "attempt 1")
     standings.add_changes(execute, [standings.NewChange(student, 1, change)])
-    outcomes = standings.encode_outcomes([standings.Outcome("tests", "first", False, True)])
+    outcomes = [standings.Outcome("tests", "first", False, True)]
     standings.set_outcomes(execute, name, {student.id: outcomes})
     lti.set_score(execute, student.id, 7.0, 10.0, NOW)
 
@@ -124,7 +129,7 @@ def send_grade(store, _name):
 def start_regrade(store, name):
     exercise = make_exercise(name, 2)
     assert exercises.add_version(store.engine, exercise, b"second")
-    assert regrades.start(store.engine, exercise, Selection(name))
+    assert regrades.start(store.engine, name, exercise.newest.number, Selection(name))
 
 
 def regrade(store, _name):
@@ -158,7 +163,7 @@ def revoke(store, name):
 
 
 def merge_students(store, name):
-    on_platform, in_class, _other = exercises.list_students(store.engine.execute, name)
+    on_platform, in_class, _other = exercises.select_students(store.engine.execute, exercises.Selection(name))
     merges.merge(store.engine.execute, name, [(in_class, on_platform)])
     assert len(attempts.list_own(store.engine.execute, [in_class.id])[in_class.id]) == 1
 

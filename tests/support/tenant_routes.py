@@ -270,7 +270,9 @@ def add_exercises(gateway, tenant="ann"):
     gateway.exercises.students.key = KEY
     with store.transaction():
         first, second = (
-            exercises.ExerciseRecord(name, tenant, name, "Twice", 1, 2.0, False, Rules())
+            exercises.ExerciseRecord(
+                name, tenant, name, exercises.VersionRecord(1, "Twice", 2.0, False), Rules()
+            )
             for name in (EXERCISE, "f" * 32)
         )
         version = keep_folder(build_version(), Folder("twice", {"solution/Main.java": SECRET}))
@@ -291,16 +293,12 @@ def add_exercises(gateway, tenant="ann"):
         attempt = AttemptSummary(1, 1, datetime.fromtimestamp(0, UTC), "pending")
         files = attempts.encode_files(SubmittedFiles({"Main.java": SECRET}))
         attempts.add(
-            execute, [attempts.NewAttempt(exercises.find_student(execute, EXERCISE, 1), attempt, "", files)]
+            execute, [attempts.NewAttempt(exercises.find_students(execute, [1])[1], attempt, "", files)]
         )
         draft = msgspec.msgpack.encode({"revision": "a", "files": {"Main.java": SECRET}})
         drafts.write(
             execute,
-            [
-                drafts.NewDraft(
-                    exercises.find_student(execute, EXERCISE, 1), drafts.DraftRecord("a", 0.0, draft)
-                )
-            ],
+            [drafts.NewDraft(exercises.find_students(execute, [1])[1], drafts.DraftRecord("a", 0.0, draft))],
         )
 
 

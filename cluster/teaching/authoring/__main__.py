@@ -78,7 +78,6 @@ def prepare(
 
 
 def conclude(channel: Channel, directory: Path) -> messages.Outcome:
-    """Receive a task, and return its outcome."""
     try:
         work, files = prepare(channel.receive_task(), channel, directory)
         seal(directory, files)

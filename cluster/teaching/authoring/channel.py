@@ -19,17 +19,14 @@ class Channel:
         self._outgoing = outgoing
 
     def receive_task(self) -> Task:
-        """Return the first message."""
         task: Task = msgspec.msgpack.decode(self._receive(), type=Task)
         return task
 
     def ask(self, need: Need) -> Supply:
-        """Return the gateway's response."""
         self.send(need)
         return msgspec.msgpack.decode(self._receive(), type=Supply)
 
     def send(self, message: Need | Outcome) -> None:
-        """Send a message."""
         self._outgoing.write(encode_message(message))
         self._outgoing.flush()
 

@@ -33,41 +33,34 @@ from cluster.teaching.scoring.published.version import Version, describe_task, e
 from cluster.teaching.scoring.statement.attachments import Attachment
 from cluster.teaching.scoring.statement.renderer import render_statement
 
+_PARENT = "assignment"
 _NO_MAVEN = (
     "the gateway fetches no libraries. Put the jars into the folder `lib` and write `dependencies: []` in "
     "assignment.yml, use a library of the cluster, or run `javacluster publish` on a computer with Maven"
 )
 
 
-@attrs.frozen
-class _Place:
-    """A folder on disk, by its path from the working directory."""
-
-    path: Path
-    parent: Path
-
-    def hide(self, text: str) -> str:
-        """Return a message without the directories of this machine."""
-        for each in (self.parent, *self.parent.parents[:1]):
-            text = text.replace(f"{each}/", "").replace(str(each), "..")
-        return text
+def _hide(directory: Path, text: str) -> str:
+    """Return a message without the directories of this machine."""
+    for each in (directory / _PARENT, directory):
+        text = text.replace(f"{each}/", "").replace(str(each), "..")
+    return text
 
 
 @contextlib.contextmanager
-def _enter(folder: Folder, directory: Path) -> Iterator[_Place]:
+def _enter(folder: Folder, directory: Path) -> Iterator[Path]:
     """Write a folder into the private directory, and explain what the seal will keep from the body."""
-    parent = directory / "assignment"
+    parent = directory / _PARENT
     parent.mkdir()
     write_directory(folder, parent)
-    place = _Place(Path(folder.name), parent)
     try:
         with contextlib.chdir(parent), refuse_maven(_NO_MAVEN), refuse_outside_paths(parent / folder.name):
-            yield place
+            yield Path(folder.name)
     except Doubtful as error:
-        doubts = [msgspec.structs.replace(each, cause=place.hide(each.cause)) for each in error.doubts]
+        doubts = [msgspec.structs.replace(each, cause=_hide(directory, each.cause)) for each in error.doubts]
         raise Doubtful(doubts, error.settings) from error
     except ClusterError as error:
-        raise ConfigError(place.hide(str(error))) from error
+        raise ConfigError(_hide(directory, str(error))) from error
 
 
 def open_folder(folder: Folder, directory: Path) -> OpenedFolder:
@@ -82,9 +75,9 @@ def open_folder(folder: Folder, directory: Path) -> OpenedFolder:
     errors: tuple[str, ...] = ()
     with _enter(folder, directory) as place:
         try:
-            roles = _list_roles(read_assignment(place.path, run_validators=True))  # reading runs none
+            roles = _list_roles(read_assignment(place, run_validators=True))  # reading runs none
         except ConfigError as error:
-            errors = tuple(map(place.hide, error.problems))
+            errors = tuple(_hide(directory, each) for each in error.problems)
     return OpenedFolder(folder, find_settings_file(paths), next(statements, ""), roles, errors)
 
 
@@ -100,11 +93,11 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
 
     with _enter(folder, directory) as place:
         version, warnings = prepare_version(
-            place.path, cluster.grade, on_read=read.append, on_verified=verified.append
+            place, cluster.grade, on_read=read.append, on_verified=verified.append
         )
         advice = tuple(line for grade in verified for line in cluster.advise_time_limit(grade))
         content = encode_version(keep_folder(version, folder))
-        statement = read_statement(place.path, [])
+        statement = read_statement(place, [])
     rubric = version.rubric
     attachments = _locate_attachments(version, statement)
     public = Folder.of("", {each.name: each.content for each in version.files})
@@ -113,7 +106,7 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
         points_max=version.total,
         protected=rubric.policy.is_protected,
         points=describe_points(rubric),
-        warnings=tuple(dict.fromkeys(map(place.hide, warnings))),
+        warnings=tuple(dict.fromkeys(_hide(directory, each) for each in warnings)),
         advice=advice,
         tests=tuple(_list_tests(rubric)),
         statement=render_statement(version.statement, attachments).html,

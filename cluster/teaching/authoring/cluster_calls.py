@@ -32,7 +32,6 @@ class ClusterCalls:
         self._queue = DirectQueue(InMemory())
 
     def grade(self, assignment: Assignment, submissions: Sequence[Submission]) -> list[Grade]:
-        """Return the grade of each submission."""
         runtimes = msgspec.json.decode(self._channel.ask(NeedRuntimes()).documents[0], type=Runtimes)
         return self._perform(grade_with(self._queue, runtimes, assignment, submissions))[0]
 

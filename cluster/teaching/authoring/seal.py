@@ -40,8 +40,6 @@ _SHARED = (
 
 
 class _View:
-    """Decides each access."""
-
     def __init__(self, folder: Path, readable: Collection[Path]) -> None:
         self._folder = f"{folder}/"
         self._readable = tuple(f"{each}/" for each in (folder, *readable))

@@ -145,7 +145,6 @@ class _Editor:
         self._text = text + self._newline if is_open else text
 
     def apply(self, root: yaml.MappingNode | None, wanted: dict[str, Any]) -> str:
-        """Return the new text."""
         text = self._text
         if root is None:
             lines = [line for key, value in wanted.items() for line in _spell_entry(key, value)]

@@ -9,7 +9,8 @@ import attrs
 from twisted.web.server import Request
 
 from cluster.api.authoring import AUTHORING
-from cluster.api.exercises import EXERCISES
+from cluster.api.drafts import DRAFT
+from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, RUN
 from cluster.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
 from cluster.api.problem_codes import RECEIPT
 from cluster.gateway.auth.early_check import GuardedRoute
@@ -37,13 +38,12 @@ from cluster.teaching.exercise_server.routes.student_routes import StudentRoutes
 from cluster.teaching.exercise_server.routes.teacher_routes import TeacherRoutes
 from cluster.teaching.exercise_server.routes.trials import TrialRoutes
 from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.monitor import Monitor
 from cluster.teaching.exercise_server.service.queue import ATTEMPT_WAITS, AttemptQueue
-from cluster.teaching.exercise_server.service.quota_monitor import QuotaMonitor
 from cluster.teaching.exercise_server.service.runner import Runner
-from cluster.teaching.exercise_server.service.students import Students
+from cluster.teaching.exercise_server.service.students import DRAFTS, PROGRAMS, QUERIES, Students
 from cluster.teaching.exercise_server.service.sweeper import Sweeper
 from cluster.teaching.exercise_server.service.teachers import Teachers
-from cluster.teaching.exercise_server.service.unreachable import UnreachableData
 from cluster.telemetry.metrics import Reading
 from cluster.telemetry.readings import exercise_readings, quota_readings
 
@@ -51,6 +51,14 @@ _TEACHER_ROUTES = (
     *(TeacherRoutes, AuthoringRoutes, OwnerRoutes, FolderDraftRoutes, GradebookRoutes),
     *(RegradeRoutes, CourseRoutes, ClassRoutes, AcceptanceRoutes, LinkRoutes),
 )
+_STUDENT_BODIES = {
+    ATTEMPTS: PROGRAMS,
+    DRAFT: DRAFTS,
+    RUN: PROGRAMS,
+    DIAGNOSTICS: QUERIES,
+    COMPLETIONS: QUERIES,
+}
+"""The paths at which students send a body, and the rates that they count towards."""
 
 
 class Exercises(Extension):
@@ -70,21 +78,17 @@ class Exercises(Extension):
         services = context, self._teachers, self.students, self.catalog, self.runner, self.queue, *readers
         self._teacher_routes = [kind(*services) for kind in _TEACHER_ROUTES]
         self._trials = TrialRoutes(context, self.students, self.catalog, self.runner)
-        self._student_routes = (
-            StudentRoutes(context, self.students, self.catalog, self.runner, self.queue),
-            DraftRoutes(context, self.students, self.catalog),
-        )
+        self._student_routes = StudentRoutes(*services), DraftRoutes(*services)
         self.lti = Lti(context, fetch)
+        self.monitor = Monitor(context)
         sweeper = Sweeper(context, (*ATTEMPT_WAITS, *GRADE_WAITS))
-        self._unreachable = UnreachableData(context.access)
-        self._quota = QuotaMonitor(context, self._unreachable)
         self.services = (
             self.students.first_arrivals,
             *readers,
             self.queue,
             sweeper,
             self.lti.sender,
-            self._quota,
+            self.monitor,
         )
 
     def routes(self) -> Iterable[Route]:
@@ -115,14 +119,13 @@ class Exercises(Extension):
         paths = (EXERCISES, f"{EXERCISES}/", COURSES, f"{COURSES}/", TEACHER_LINKS, OFFERS, f"{AUTHORING}/")
         return (
             *map(self._teachers.guard, paths),
-            *(route for routes in self._student_routes for route in routes.guarded_routes()),
-            *self._trials.guarded_routes(),
+            *(self.students.guard(path, kind) for path, kind in _STUDENT_BODIES.items()),
             *self.lti.guarded_routes(),
         )
 
     def list_store_warnings(self) -> Iterable[str]:
-        return tuple(filter(None, (self._quota.warning, self._unreachable.warning)))
+        return tuple(filter(None, (self.monitor.quota_warning, self.monitor.unreachable_warning)))
 
     def read_metrics(self) -> Iterable[Reading]:
-        yield from exercise_readings(*attrs.astuple(self.lti.sender.backlog))
-        yield from quota_readings(self._quota.share, self._quota.held)
+        yield from exercise_readings(*self.monitor.backlog)
+        yield from quota_readings(self.monitor.share, self.monitor.held)

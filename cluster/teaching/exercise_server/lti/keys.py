@@ -13,10 +13,11 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from jwt.algorithms import RSAAlgorithm
 
 from cluster.config.lti import Platform
-from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
+from cluster.gateway.jobs.jobs import Jobs
+from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
-from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.lti.messages import ALGORITHM, LEEWAY_S
+from cluster.teaching.exercise_server.service.teachers import commit_or_refuse
 from cluster.teaching.exercise_server.store import exercises, lti
 
 KEY_BITS = 2048
@@ -65,13 +66,13 @@ class KeyLoader:
             Unavailable: the store fails.
         """
         if self._key is None:
-            stored = await shielded(self._jobs.store.do_in(Lane.EXERCISES, _read).addErrback(unavailable))
+            stored = await commit_or_refuse(self._jobs, Lane.EXERCISES, _read)
             self._key = self._key or ToolKey(*stored)
         return self._key
 
 
-def _read(store: JobStore) -> tuple[bytes, bytes]:
-    return lti.read_key(store.engine.execute, _generate), exercises.read_key(store.engine.execute)
+def _read(engine: Engine) -> tuple[bytes, bytes]:
+    return lti.read_key(engine.execute, _generate), exercises.read_key(engine.execute)
 
 
 def _generate() -> bytes:

@@ -6,14 +6,13 @@ activity holds no secret: students can read its parameters, and instructors can 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 from http import HTTPStatus
 
 import attrs
 import msgspec
 
-from cluster.api.exercises import ID_DIGITS, PAGE
+from cluster.api.exercises import PAGE
 from cluster.api.gradebook import TEACHER_PAGE
 from cluster.config.lti import Platform
 from cluster.gateway.problems import HttpProblem, Reply
@@ -35,11 +34,12 @@ from cluster.teaching.exercise_server.service.credentials import (
     OfferCredential,
     TeacherCredential,
 )
+from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound, TooLarge
 from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, record_grades
 from cluster.teaching.exercise_server.service.rules import begin_own_rules
 from cluster.teaching.exercise_server.store import courses, exercises, lti, rosters
 from cluster.teaching.exercise_server.store.courses import CourseRecord
-from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import ID, OVERHEAD, ExerciseRecord, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
 
 LAUNCH = "/lti/launch"
@@ -47,7 +47,6 @@ LAUNCH = "/lti/launch"
 SESSION_S = 12 * 3600
 """Lifetime of a student's or an instructor's credential."""
 
-_ID = re.compile(rf"[0-9a-f]{{{ID_DIGITS}}}")
 _NAME_MAX = 200
 _ARCHIVED = "this course is archived, and takes no new students or exercises"
 _FULL = "this exercise has too many students or activities, or its quota is full: tell your teacher"
@@ -128,7 +127,7 @@ class VerifiedLaunch:
             return self
         continued = msgspec.structs.replace(launch, deployment=owner[2].rpartition("\t")[0])
         if owner != (self.platform.tenant, self.platform.issuer, continued.course):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, _FOREIGN_COLUMN)
+            raise Forbidden(_FOREIGN_COLUMN)
         return attrs.evolve(self, launch=continued)
 
     def _proceed(self, engine: Engine) -> Rendering:
@@ -142,7 +141,7 @@ class VerifiedLaunch:
         if not launch.has_role("Learner"):
             raise launch.refuse_roles("opening an exercise needs the course role Learner or Instructor")
         if not is_offered:
-            raise HttpProblem(HTTPStatus.FORBIDDEN, _NOT_OFFERED)
+            raise Forbidden(_NOT_OFFERED)
         return self._admit(engine, exercise)
 
     def _find_course(self, engine: Engine) -> CourseRecord | None:
@@ -160,9 +159,9 @@ class VerifiedLaunch:
     def _require_room(self, engine: Engine, added: Sequence[ExerciseRecord]) -> None:
         course = self._find_course(engine)
         if course and course.is_archived:
-            raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
+            raise Forbidden(_ARCHIVED)
         if not has_room(engine, self.platform.tenant, (len(added) + 1) * OVERHEAD, with_reserve=True):
-            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _FULL)
+            raise TooLarge(_FULL)
 
     def _prepare_form(self) -> CodeForm:
         """Only those who may enter a code must get it: `accept` checks no role."""
@@ -175,16 +174,16 @@ class VerifiedLaunch:
     def _find_exercise(self, engine: Engine) -> ExerciseRecord:
         """Return the activity's exercise. Another tenant's looks like a deleted one."""
         wanted = str((self.launch.custom or {}).get("exercise"))
-        if not _ID.fullmatch(wanted):
+        if not ID.fullmatch(wanted):
             text = "this activity has no exercise: its teacher must select one in the activity's settings"
-            raise HttpProblem(HTTPStatus.NOT_FOUND, text)
+            raise NotFound(text)
         exercise = exercises.find(engine.execute, wanted)
         if exercise is None or exercise.tenant != self.platform.tenant:
             text = (
                 "the exercise of this activity was deleted, or is on another server: "
                 "its teacher can select another one in the activity's settings"
             )
-            raise HttpProblem(HTTPStatus.NOT_FOUND, text)
+            raise NotFound(text)
         return exercise
 
     def _list_choices(self, engine: Engine) -> Rendering:
@@ -217,34 +216,34 @@ class VerifiedLaunch:
         course = self._register_course(engine, exercise)
         name = _clean(self.launch.name) or _clean(self.launch.sub)
         credential = TeacherCredential("", course.id, int(self.local) + SESSION_S, name=name)
-        return _redirect(f"{self.url}{TEACHER_PAGE}?exercise={exercise.id}#{self._sign(credential)}")
+        return _redirect(
+            f"{self.url}{TEACHER_PAGE}?exercise={exercise.id}#{credential.sign(self.key.secret)}"
+        )
 
     def _admit(self, engine: Engine, exercise: ExerciseRecord) -> Rendering:
         launch = self.launch
         record = self._register_course(engine, exercise)
-        course = record.key
         if rosters.is_dropped(engine.execute, record, launch.sub):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "your teacher has dropped you from this course")
-        if record.is_archived and not exercises.find_enrolled(
-            engine.execute, exercise.id, *course, launch.sub
-        ):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, _ARCHIVED)
+            raise Forbidden("your teacher has dropped you from this course")
+        own = Selection(exercise.id, record.key, externals=(launch.sub,))
+        if record.is_archived and not exercises.count_students(engine.execute, own):
+            raise Forbidden(_ARCHIVED)
         name = (
             f"{_clean(launch.name)} (test user)".strip() if TEST_USER in launch.roles else _clean(launch.name)
         )
-        exercises.enrol(engine, exercise, [(launch.sub, name)], *course)
-        student = exercises.find_enrolled(engine.execute, exercise.id, *course, launch.sub)
+        exercises.enrol(engine, exercise, [(launch.sub, name)], *record.key)
+        student = next(iter(exercises.select_students(engine.execute, own)), None)
         if student is not None and student.revoked:
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "your teacher has revoked your access to this exercise")
+            raise Forbidden("your teacher has revoked your access to this exercise")
         if student is None or (
             launch.line_item
             and not lti.add_line_item(engine, exercise, student.id, launch.line_item, self.platform.client_id)
         ):
-            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _FULL)
-        selection = Selection(exercise.id, students=(student.id,))  # a new line item lacks the grade
-        record_grades(engine.execute, exercise, selection, EARLIER_RELEASE, engine.now(self.local))
+            raise TooLarge(_FULL)
+        # A new line item lacks the grade.
+        record_grades(engine.execute, exercise, own, EARLIER_RELEASE, engine.now(self.local))
         credential = Credential(exercise.id, student.id, student.generation, int(self.local) + SESSION_S)
-        return _redirect(f"{self.url}{PAGE}/{exercise.id}#{self._sign(credential)}")
+        return _redirect(f"{self.url}{PAGE}/{exercise.id}#{credential.sign(self.key.secret)}")
 
     def _register_course(self, engine: Engine, exercise: ExerciseRecord) -> CourseRecord:
         """Return the launch's course, which has the exercise from now on."""
@@ -255,13 +254,10 @@ class VerifiedLaunch:
             engine.execute, exercise, self.platform.issuer, launch.course, title, rules
         ).course
 
-    def _sign(self, credential: Credential | TeacherCredential) -> str:
-        return credential.sign(self.key.secret)
-
     def _require_own(self, url: str, what: str) -> None:
         if not self.platform.owns(url):
             text = f"the {what} {url[:200]!a} is not the platform's: the operator can add it to `origins`"
-            raise HttpProblem(HTTPStatus.FORBIDDEN, text)
+            raise Forbidden(text)
 
 
 def _redirect(location: str) -> Rendering:

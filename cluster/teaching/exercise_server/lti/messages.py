@@ -19,6 +19,7 @@ from msgspec import Meta, field
 from cluster.api.schemas import END
 from cluster.config.lti import Platform
 from cluster.gateway.problems import HttpProblem
+from cluster.teaching.exercise_server.service.problems import Forbidden
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 
 ALGORITHM = "RS256"
@@ -117,7 +118,7 @@ class Launch(msgspec.Struct, frozen=True, kw_only=True):
         """Return the response to a user who lacks a role, with the roles that arrived."""
         roles = ", ".join(each.rpartition("/v2/")[2] for each in self.roles)[:500] or "no role"
         text = f"{need}, but the platform has sent {roles}: ask for an active enrolment with that role"
-        return HttpProblem(HTTPStatus.FORBIDDEN, text)
+        return Forbidden(text)
 
 
 @attrs.frozen
@@ -259,19 +260,15 @@ def _seal(text: str, state: str, secret: bytes) -> str:
 
 def describe_choice(launch: Launch, exercise: ExerciseRecord, url: str) -> Mapping[str, object]:
     """Return the claims of the Deep Linking response that adds an exercise to a course."""
-    item = {
-        "type": "ltiResourceLink",
-        "title": exercise.title,
-        "url": url,
-        "custom": {"exercise": exercise.id},
-    }
-    column = {"scoreMaximum": exercise.points_max, "label": exercise.title, "resourceId": exercise.id}
+    title, points_max = exercise.newest.title, exercise.newest.points_max
+    item = {"type": "ltiResourceLink", "title": title, "url": url, "custom": {"exercise": exercise.id}}
+    column = {"scoreMaximum": points_max, "label": title, "resourceId": exercise.id}
     data = launch.linking.data if launch.linking else msgspec.UNSET
     return {
         "aud": launch.iss,
         f"{_CLAIM}message_type": "LtiDeepLinkingResponse",
         f"{_CLAIM}version": launch.version,
         f"{_CLAIM}deployment_id": launch.deployment,
-        f"{_LINKING}content_items": [item | ({"lineItem": column} if exercise.points_max else {})],
+        f"{_LINKING}content_items": [item | ({"lineItem": column} if points_max else {})],
         **({} if data is msgspec.UNSET else {f"{_LINKING}data": data}),
     }

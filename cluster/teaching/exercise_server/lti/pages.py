@@ -32,7 +32,7 @@ def render_choice(return_url: str, choices: Sequence[tuple[ExerciseRecord, str]]
     """Return a form whose buttons post the signed response for each exercise to the platform."""
     rows = (
         (
-            *map(escape, (exercise.title, exercise.name, number(exercise.points_max))),
+            *map(escape, (exercise.newest.title, exercise.name, number(exercise.newest.points_max))),
             f'<button class="primary" name="JWT" value="{escape(token)}"'
             f' aria-label="Add {escape(exercise.name)}">Add</button>',
         )

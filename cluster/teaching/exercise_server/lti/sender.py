@@ -1,16 +1,12 @@
-"""Sends the queued grades, also those of gateways that have died, and measures the backlog."""
+"""Sends the queued grades, also those of gateways that have died."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-import attrs
-
 from twisted.internet.defer import CancelledError, Deferred, succeed
 from twisted.internet.defer import TimeoutError as DeferredTimeout
-from twisted.internet.task import LoopingCall
 from twisted.logger import Logger
-from twisted.python.failure import Failure
 
 from cluster.backoff import compute_backoff
 from cluster.config.lti import Platform
@@ -22,7 +18,7 @@ from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.waits import Wait
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S, BACKOFF_S, GradebookClient
-from cluster.teaching.exercise_server.store import attempts, lti
+from cluster.teaching.exercise_server.store import lti
 from cluster.teaching.exercise_server.store.lti import ClaimedGrade, Undelivered
 
 POLL_S = 2.0
@@ -39,58 +35,25 @@ GRADE_WAITS = (
 )
 
 
-@attrs.frozen
-class Backlog:
-    """The attempts without a result, and the grades that no platform has yet, with the age of the oldest."""
-
-    attempts: int = 0
-    attempts_s: float = 0.0
-    grades: int = 0
-    grades_s: float = 0.0
-    refused: int = 0
-
-
 class GradeSender:
     """This gateway's part of the queue. No grade is ever given up."""
 
     _log = Logger()
 
     def __init__(self, context: RouteContext, clients: Mapping[Platform, GradebookClient]) -> None:
-        self.backlog = Backlog()
         self._jobs = context.jobs
         self._settings = context.settings.lti
         self._clients = clients
         self._clock = context.node.clock
         self._loop = ClaimLoop(self._clock, self._claim, self._deliver, lambda grade: grade, POLL_S)
-        self._measuring = LoopingCall(self._measure)
-        self._measuring.clock = self._clock
 
     def start(self) -> None:
         if self._clients:
             self._loop.start()
-        self._measuring.start(POLL_S)
 
     def stop(self) -> None:
         """Stop sending; the grades become due again."""
         self._loop.stop()
-        if self._measuring.running:
-            self._measuring.stop()
-
-    def _measure(self) -> Deferred[None]:
-        """Update the backlog. The store's monitor reports its failures."""
-        local = self._jobs.now()
-
-        def measure(store: JobStore) -> Backlog:
-            execute = store.engine.execute
-            now = store.engine.now(local)
-            count, oldest_s = attempts.measure_backlog(execute, now)
-            return Backlog(count, oldest_s, *lti.measure_backlog(execute, now))
-
-        def record(found: Backlog | Failure) -> None:
-            if isinstance(found, Backlog):
-                self.backlog = found
-
-        return self._jobs.store.do_in(Lane.STUDENTS, measure).addBoth(record)
 
     def _claim(self, in_progress: Sequence[ClaimedGrade]) -> Deferred[Claim[ClaimedGrade]]:
         free = CONCURRENCY_MAX - len(in_progress)

@@ -16,7 +16,6 @@ from cluster.errors import Unavailable
 from cluster.gateway.auth.audience import PUBLIC
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, bearer
-from cluster.gateway.jobs.jobs import shielded, unavailable
 from cluster.gateway.problems import HttpProblem, Reply, line_reply, problem_of, problem_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
@@ -24,15 +23,16 @@ from cluster.gateway.routes.query_parameters import preferred
 from cluster.gateway.routes.route import Route, route, routes_of
 from cluster.gateway.server.requests import address_of, body_of
 from cluster.gateway.store.lanes import Lane
-from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.lti import canvas, messages
 from cluster.teaching.exercise_server.lti.gradebook import GradebookClient
 from cluster.teaching.exercise_server.lti.http_client import Fetch
 from cluster.teaching.exercise_server.lti.keys import KeyLoader, ToolKey
-from cluster.teaching.exercise_server.lti.launches import LAUNCH, Rendering, VerifiedLaunch
+from cluster.teaching.exercise_server.lti.launches import LAUNCH, VerifiedLaunch
 from cluster.teaching.exercise_server.lti.pages import render_refusal
 from cluster.teaching.exercise_server.lti.platforms import PlatformClient
 from cluster.teaching.exercise_server.lti.sender import GradeSender
+from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound
+from cluster.teaching.exercise_server.service.teachers import commit_or_refuse
 
 LOGIN = "/lti/login"
 
@@ -78,7 +78,7 @@ class Lti:
 
     def _admit(self, address: str) -> Caller:
         if not self._url:
-            raise HttpProblem(HTTPStatus.NOT_FOUND, "LTI is off: the setting `gateway.lti` turns it on")
+            raise NotFound("LTI is off: the setting `gateway.lti` turns it on")
         caller = Caller(checked=self._context.access.generation, address=address)
         self._context.access.spend_own(caller, "LTI requests", RATE, BURST)
         return caller
@@ -116,7 +116,7 @@ class Lti:
         if platform is None:
             sender = f"`issuer` {form['iss'][:255]!a} and `client_id` {form.get('client_id', '')[:255]!a}"
             text = f"this platform is not registered: `gateway.lti.platforms` needs one entry with {sender}"
-            raise HttpProblem(HTTPStatus.FORBIDDEN, text)
+            raise Forbidden(text)
         login = messages.Login(int(self._jobs.now()) + messages.LOGIN_S, secrets.token_hex(16))
         query: dict[str, str] = {
             "scope": "openid",
@@ -146,20 +146,10 @@ class Lti:
             public = await self._clients[platform].find_key(messages.read_key_id(form["id_token"]))
             launch = messages.verify_launch(form["id_token"], public, platform, login, self._jobs.now())
         if not self._context.access.has_tenant(platform.tenant):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "this platform's tenant has no token: ask the operator")
+            raise Forbidden("this platform's tenant has no token: ask the operator")
         verified = VerifiedLaunch(launch, login, platform, key, self._url, self._jobs.now())
-
-        def perform(store: JobStore) -> Rendering | HttpProblem:
-            try:
-                return (
-                    verified.accept(store.engine, form["code"])
-                    if is_entry
-                    else verified.perform(store.engine)
-                )
-            except HttpProblem as problem:  # commit, so that the nonce is used up
-                return problem
-
-        result = await shielded(self._jobs.store.do_in(Lane.EXERCISES, perform).addErrback(unavailable))
-        if isinstance(result, HttpProblem):
-            raise result
-        return await self._context.offload(request, *result)
+        perform = partial(verified.accept, code=form["code"]) if is_entry else verified.perform
+        # A refusal is committed too, so that the nonce is used up.
+        return await self._context.offload(
+            request, *await commit_or_refuse(self._jobs, Lane.EXERCISES, perform)
+        )

@@ -28,6 +28,7 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
 from cluster.gateway.semaphore import FairSemaphore
+from cluster.teaching.exercise_server.service.problems import TooLarge
 from cluster.version import __version__
 
 T = TypeVar("T")
@@ -43,6 +44,7 @@ SPARE_S = 1800
 
 Supplier = Callable[[messages.Need], Awaitable[messages.Supply]]
 
+_Unreadable = partial(HttpProblem, HTTPStatus.UNPROCESSABLE_ENTITY)
 _COMMAND = ("-X", "utf8", "-m", "cluster.teaching.authoring", __version__)
 _REMEDY = "use fewer or smaller files and tests, or the command line"
 _STOPPING = "the gateway is stopping: try again"
@@ -97,7 +99,7 @@ class Readers:
                 result: bytes = await running.addTimeout(WALL_S, self._reactor)
             except DeferredTimeout as error:
                 text = f"this has taken more than {WALL_S} s: if the cluster was not busy, {_REMEDY}"
-                raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text) from error
+                raise _Unreadable(text) from error
             except CancelledError as error:
                 if not self._is_stopped:
                     raise
@@ -161,11 +163,8 @@ class Readers:
             if isinstance(received, messages.Done):
                 return received.result
             if isinstance(received, messages.InputFault):
-                is_too_large = received.is_too_large
-                status = (
-                    HTTPStatus.REQUEST_ENTITY_TOO_LARGE if is_too_large else HTTPStatus.UNPROCESSABLE_ENTITY
-                )
-                raise HttpProblem(status, received.detail, doubts=received.doubts)
+                kind = TooLarge if received.is_too_large else _Unreadable
+                raise kind(received.detail, doubts=received.doubts)
             if isinstance(received, messages.NoSpace):
                 self._log.error("the disk of {path} is full: free some space", path=tempfile.gettempdir())
                 raise Unavailable("the gateway's disk is full: tell its operator", RETRY_S)
@@ -176,7 +175,7 @@ class Readers:
             sent = await supply(received)
         if process.was_killed:
             text = f"reading this has exceeded {messages.CPU_S} s of CPU time, or the memory: {_REMEDY}"
-            raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, text)
+            raise _Unreadable(text)
         raise self._report_failure("it has ended without a response")
 
     def _report_failure(self, cause: str) -> HttpProblem:

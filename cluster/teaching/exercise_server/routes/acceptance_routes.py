@@ -2,28 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
-from http import HTTPStatus
-
-import attrs
-
-from twisted.web.server import Request
+from collections.abc import Iterator
 
 from cluster.api.drafts import DraftAcceptance, ReviewedDraft
 from cluster.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.api.schema_errors import quoted
 from cluster.api.times import format_time
-from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.route import route
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
-from cluster.teaching.exercise_server.routes.endpoints import Rendering, TeacherEndpoints
+from cluster.teaching.exercise_server.routes.endpoints import (
+    Endpoints,
+    Rendering,
+    exercise_route,
+    teacher_route,
+)
 from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT
 from cluster.teaching.exercise_server.service import unsubmitted
-from cluster.teaching.exercise_server.service.documents import parse_number
+from cluster.teaching.exercise_server.service.problems import Conflict, NotFound, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.rules import count_left
-from cluster.teaching.exercise_server.service.standings import Standing, read_standing
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
+from cluster.teaching.exercise_server.service.standings import Standing
+from cluster.teaching.exercise_server.service.teachers import Scope, TeacherCall
 from cluster.teaching.exercise_server.store import attempts, drafts, exercises
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
 from cluster.teaching.exercise_server.store.quota import has_room
@@ -32,79 +30,59 @@ from cluster.teaching.scoring.published.grader import is_submittable
 STUDENT_DRAFT = f"{STUDENT}/draft"
 PUNCTUAL_DRAFT = f"{STUDENT_DRAFT}/punctual"
 
-_Finder = Callable[[Scope, int], tuple[Standing, DraftRecord]]
 
-
-class AcceptanceRoutes(TeacherEndpoints):
-    """The endpoints."""
-
-    @route("GET", STUDENT_DRAFT, "getDraft", ReviewedDraft, to=TEACHERS)
-    async def show(self, request: Request, exercise: str, student: str) -> Reply:
+class AcceptanceRoutes(Endpoints):
+    @exercise_route("GET", STUDENT_DRAFT, "getDraft", ReviewedDraft, to=TEACHERS)
+    def show(self, scope: Scope, student: int) -> Rendering:
         """Show a student's draft."""
-        return await self._show(_find_latest, request, exercise, student)
+        return _review(scope, *_find_latest(scope, student))
 
-    @route("POST", STUDENT_DRAFT, "acceptDraft", AttemptSummary, DraftAcceptance, to=TEACHERS, errors=(409,))
-    async def accept(self, request: Request, exercise: str, student: str) -> Reply:
+    @teacher_route("POST", STUDENT_DRAFT, "acceptDraft", AttemptSummary, to=TEACHERS, errors=(409,))
+    async def accept(
+        self, call: TeacherCall, asked: DraftAcceptance, exercise: str, student: int
+    ) -> AttemptSummary:
         """Grade a student's draft as an attempt."""
-        return await self._accept_draft(_find_latest, request, exercise, student)
-
-    @route("GET", PUNCTUAL_DRAFT, "getPunctualDraft", ReviewedDraft, to=TEACHERS)
-    async def show_punctual(self, request: Request, exercise: str, student: str) -> Reply:
-        """Show the last draft from before the student's deadline."""
-        return await self._show(_find_punctual, request, exercise, student)
-
-    @route(
-        "POST",
-        PUNCTUAL_DRAFT,
-        "acceptPunctualDraft",
-        AttemptSummary,
-        DraftAcceptance,
-        to=TEACHERS,
-        errors=(409,),
-    )
-    async def accept_punctual(self, request: Request, exercise: str, student: str) -> Reply:
-        """Grade the last draft from before the student's deadline."""
-        return await self._accept_draft(_find_punctual, request, exercise, student)
-
-    async def _show(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
-        """Return a student's draft, with the warnings about accepting it."""
-        teacher = self._teachers.authenticate(request)
-        number = parse_number(student)
-
-        def read(scope: Scope) -> Rendering:
-            standing, draft = find(scope, number)
-            files = unsubmitted.read_files(draft)
-            warnings = tuple(_list_warnings(scope.engine.execute, standing, draft, files))
-            reviewed = ReviewedDraft(draft.revision, draft.time, files, warnings)
-            return len(draft.data), lambda: line_reply(reviewed)
-
-        return await self._render(request, teacher, exercise, read)
-
-    async def _accept_draft(self, find: _Finder, request: Request, exercise: str, student: str) -> Reply:
-        """Store a student's draft as an attempt with the draft's time, whatever the rules allow now."""
-        teacher, asked = await self._teachers.read(request, DraftAcceptance)
-        number = parse_number(student)
-        attempt = await self._teachers.on_exercise(
-            teacher, exercise, lambda scope: _accept(scope, find, number, asked.revision)
+        attempt = await call.on_exercise(
+            exercise, lambda scope: _accept(scope, *_find_latest(scope, student), asked)
         )
         self._queue.wake()
-        return line_reply(attempt)
+        return attempt
+
+    @exercise_route("GET", PUNCTUAL_DRAFT, "getPunctualDraft", ReviewedDraft, to=TEACHERS)
+    def show_punctual(self, scope: Scope, student: int) -> Rendering:
+        """Show the last draft from before the student's deadline."""
+        return _review(scope, *_find_punctual(scope, student))
+
+    @teacher_route("POST", PUNCTUAL_DRAFT, "acceptPunctualDraft", AttemptSummary, to=TEACHERS, errors=(409,))
+    async def accept_punctual(
+        self, call: TeacherCall, asked: DraftAcceptance, exercise: str, student: int
+    ) -> AttemptSummary:
+        """Grade the last draft from before the student's deadline."""
+        attempt = await call.on_exercise(
+            exercise, lambda scope: _accept(scope, *_find_punctual(scope, student), asked)
+        )
+        self._queue.wake()
+        return attempt
 
 
 def _find_latest(scope: Scope, number: int) -> tuple[Standing, DraftRecord]:
-    execute = scope.engine.execute
-    standing = read_standing(execute, scope.exercise, scope.find_student(number))
-    if (draft := drafts.read(execute, number)) is None:
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "this student has no draft")
+    standing = scope.find_standing(number)
+    if (draft := drafts.read(scope.execute, number)) is None:
+        raise NotFound("this student has no draft")
     return standing, draft
 
 
 def _find_punctual(scope: Scope, number: int) -> tuple[Standing, DraftRecord]:
-    execute = scope.engine.execute
-    standing = read_standing(execute, scope.exercise, scope.find_student(number))
-    if (draft := drafts.read_punctual(execute, number, standing.rules.deadline)) is None:
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "this student has no draft from before the deadline")
+    standing = scope.find_standing(number)
+    if (draft := drafts.read_punctual(scope.execute, number, standing.rules.deadline)) is None:
+        raise NotFound("this student has no draft from before the deadline")
     return standing, draft
+
+
+def _review(scope: Scope, standing: Standing, draft: DraftRecord) -> Rendering:
+    files = unsubmitted.read_files(draft)
+    warnings = tuple(_list_warnings(scope.execute, standing, draft, files))
+    return Rendering(len(draft.data), lambda: ReviewedDraft(draft.revision, draft.time, files, warnings))
 
 
 def _list_warnings(
@@ -130,34 +108,29 @@ def _list_warnings(
         yield "The last attempt counts, so the draft replaces the grade even with fewer points"
 
 
-def _accept(scope: Scope, find: _Finder, number: int, revision: str) -> AttemptSummary:
-    engine = scope.engine
-    standing, draft = find(scope, number)
+def _accept(scope: Scope, standing: Standing, draft: DraftRecord, asked: DraftAcceptance) -> AttemptSummary:
+    """Store a draft as an attempt with the draft's time, whatever the rules allow now."""
+    number = standing.student.id
     refuse_archived(standing.course)
-    if draft.revision != revision:
-        raise HttpProblem(
-            HTTPStatus.CONFLICT, "the student has changed the draft meanwhile: look at it again"
-        )
+    if draft.revision != asked.revision:
+        raise Conflict("the student has changed the draft meanwhile: look at it again")
     key = f"{attempts.ACCEPTED_PREFIX}{draft.saved!r}"
-    if earlier := attempts.find_by_keys(engine.execute, {number: key}).get(number):
+    if earlier := attempts.find_by_keys(scope.execute, {number: key}).get(number):
         return standing.attempts[earlier.number - 1]
     files = unsubmitted.read_files(draft)
     if not files:
-        raise HttpProblem(HTTPStatus.CONFLICT, "the draft has no file")
+        raise Conflict("the draft has no file")
     if name := next((each for each in files if not is_submittable(each)), None):
-        raise HttpProblem(
-            HTTPStatus.CONFLICT, f"the draft's file {quoted(name)} can't be part of a submission"
-        )
+        raise Conflict(f"the draft's file {quoted(name)} can't be part of a submission")
     if len(standing.attempts) >= ATTEMPTS_MAX:
-        raise HttpProblem(HTTPStatus.CONFLICT, f"a student may have {ATTEMPTS_MAX} attempts")
+        raise Conflict(f"a student may have {ATTEMPTS_MAX} attempts")
     encoded = attempts.encode_files(SubmittedFiles(files))
-    if not has_room(engine, scope.exercise.tenant, len(encoded) + exercises.OVERHEAD, with_reserve=True):
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+    if not has_room(
+        scope.engine, scope.exercise.tenant, len(encoded) + exercises.OVERHEAD, with_reserve=True
+    ):
+        raise QuotaFull
     attempt = AttemptSummary(len(standing.attempts) + 1, standing.version.number, draft.time, "pending")
-    attempts.add(engine.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])
-    if standing.student.requester != scope.teacher.name:
-        exercises.write_adjustments(
-            engine.execute, attrs.evolve(standing.student, requester=scope.teacher.name)
-        )
-    drafts.mark(engine.execute, number, draft.revision, is_submitted=True)
-    return read_standing(engine.execute, scope.exercise, standing.student).attempts[-1]
+    attempts.add(scope.execute, [attempts.NewAttempt(standing.student, attempt, key, encoded)])
+    exercises.set_requester(scope.execute, standing.student, scope.call.name)
+    drafts.mark(scope.execute, number, draft.revision)
+    return scope.find_standing(number).attempts[-1]

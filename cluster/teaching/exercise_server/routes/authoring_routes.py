@@ -5,140 +5,139 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 from http import HTTPStatus
-from typing import TypeVar
 
 from msgspec import UNSET
-
-from twisted.web.server import Request
 
 from cluster.api import authoring as api
 from cluster.api import reader_messages as messages
 from cluster.api.exercises import CONTENT_REQUESTS, Publication
-from cluster.api.schemas import Asked
 from cluster.errors import ConfigError
 from cluster.gateway.core_bridge import SubmitOptions
-from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
+from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.openapi_parts import describe_response
-from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import correlation_of
-from cluster.gateway.store.engine import Engine
-from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.readers.programs import CheckPrograms
 from cluster.teaching.exercise_server.routes.declarations import describe_publication
+from cluster.teaching.exercise_server.routes.endpoints import Rendering, teacher_route
 from cluster.teaching.exercise_server.routes.teacher_routes import Publisher
-from cluster.teaching.exercise_server.service.authors import check_revision, name_revision
-from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.service.problems import Conflict, TooLarge
+from cluster.teaching.exercise_server.service.teachers import TeacherCall
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
 from cluster.teaching.scoring.templates import KINDS, read_template
-
-AskedT = TypeVar("AskedT", bound=Asked)
 
 ZIP = "application/zip"
 _PUBLISHED = describe_publication(api.PublishedFolder)
 
 
 class AuthoringRoutes(Publisher):
-    """The endpoints."""
-
-    @route("GET", api.AUTHORING, "getAuthoringLimits", api.AuthoringLimits)
-    async def show_limits(self, request: Request) -> Reply:
+    @teacher_route("GET", api.AUTHORING, "getAuthoringLimits", api.AuthoringLimits)
+    async def show_limits(self, call: TeacherCall) -> api.AuthoringLimits:
         """List the templates and a folder's limits.
 
         It responds only if the caller may use the other endpoints.
         """
-        tenant = self._teachers.authenticate(request).tenant
-        has_platform = any(each.tenant == tenant for each in self._context.settings.lti.platforms)
-        return line_reply(
-            api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX, has_platform)
-        )
+        has_platform = any(each.tenant == call.tenant for each in self._context.settings.lti.platforms)
+        return api.AuthoringLimits(tuple(KINDS), api.FOLDER_FILES_MAX, api.FOLDER_BYTES_MAX, has_platform)
 
-    @route("POST", api.FOLDERS, "openFolder", api.OpenedFolder, api.FolderAsked)
-    async def open_folder(self, request: Request) -> Reply:
+    @teacher_route("POST", api.FOLDERS, "openFolder", api.OpenedFolder)
+    async def open_folder(self, call: TeacherCall, asked: api.FolderAsked) -> Rendering:
         """Open a template, a zip file or a folder."""
-        teacher, asked = await self._teachers.read(request, api.FolderAsked)
         if [asked.template, asked.archive, asked.folder].count(UNSET) != 2:
             raise invalid("$", "send exactly one of `template`, `archive` and `folder`")
         task: messages.Task
         if asked.archive is not UNSET:
-            await self._check(request, partial(check_size, 1, len(asked.archive)))
+            await _check(call, partial(check_size, 1, len(asked.archive)))
             task = messages.OpenArchive(asked.name, asked.archive)
         elif asked.folder is not UNSET:
-            await self._check(request, partial(check_folder, asked.folder))
+            await _check(call, partial(check_folder, asked.folder))
             task = messages.OpenFolder(asked.folder)
         elif asked.template is not UNSET and asked.template in KINDS:
             task = messages.OpenFolder(api.Folder.of(asked.name, read_template(asked.template)))
         else:
             raise invalid("$.template", f"must be one of {', '.join(KINDS)}")
-        opened = await self._readers.perform(teacher.tenant, task, api.OpenedFolder)
+        opened = await self._readers.perform(call.tenant, task, api.OpenedFolder)
         self._checkers.prepare_check()
-        return await self._context.offload(request, MIB, partial(line_reply, opened))
+        return Rendering(MIB, lambda: opened)
 
-    @route("POST", api.SETTINGS, "changeSettings", api.SettingsText, api.SettingsChange)
-    async def change_settings(self, request: Request) -> Reply:
+    @teacher_route("POST", api.SETTINGS, "changeSettings", api.SettingsText)
+    async def change_settings(self, call: TeacherCall, asked: api.SettingsChange) -> api.SettingsText:
         """Read or change an assignment.yml."""
-        teacher, asked = await self._teachers.read(request, api.SettingsChange)
         task = messages.ChangeSettings(asked)
         try:
             messages.encode_message(task)
         except OverflowError as error:
             raise invalid("$.changes", "a number is too large") from error
-        return line_reply(await self._readers.perform(teacher.tenant, task, api.SettingsText))
+        return await self._readers.perform(call.tenant, task, api.SettingsText)
 
-    @route("POST", api.STATEMENTS, "previewStatement", api.StatementPreview, api.StatementAsked)
-    async def preview_statement(self, request: Request) -> Reply:
+    @teacher_route("POST", api.STATEMENTS, "previewStatement", api.StatementPreview)
+    async def preview_statement(self, call: TeacherCall, asked: api.StatementAsked) -> api.StatementPreview:
         """Render a statement."""
-        teacher, asked = await self._teachers.read(request, api.StatementAsked)
         if len(asked.markdown) > STATEMENT_MAX:
             raise invalid("$.markdown", f"a statement may have {STATEMENT_MAX} characters")
         task = messages.PreviewStatement(asked)
-        return line_reply(await self._readers.perform(teacher.tenant, task, api.StatementPreview))
+        return await self._readers.perform(call.tenant, task, api.StatementPreview)
 
-    @route("POST", api.PUBLICATIONS, "publishFolder", _PUBLISHED, api.FolderPublication, errors=(409,))
-    async def publish(self, request: Request) -> Reply:
+    @teacher_route("POST", api.PUBLICATIONS, "publishFolder", _PUBLISHED, errors=(409,))
+    async def publish(self, call: TeacherCall, asked: api.FolderPublication) -> Rendering:
         """Check and publish a folder.
 
         It is verified as by `javacluster publish`, and its version is stored with its files.
         """
-        teacher, asked = await self._teachers.read(request, api.FolderPublication)
-        await self._check(request, partial(check_folder, asked.folder))
-        check_earlier = partial(check_revision, asked.name, revision=asked.revision)
-
-        def check_stored(engine: Engine, _now: float) -> None:
-            check_earlier(exercises.find_named(engine.execute, teacher.tenant, asked.name))
-
-        await self._teachers.transact(check_stored, Lane.REPORTS)
-        options = SubmitOptions(tenant=teacher.tenant, correlation=correlation_of(request))
+        await _check(call, partial(check_folder, asked.folder))
+        check_earlier = partial(_check_revision, asked)
+        check_earlier(await call.transact(lambda each: each.find_named(asked.name), is_reading=True))
+        options = SubmitOptions(tenant=call.tenant, correlation=correlation_of(call.request))
         programs = CheckPrograms(self._context, self._runner, options)
         checked = await self._checkers.perform(
-            teacher.tenant, messages.CheckFolder(asked.folder), messages.CheckedFolder, programs.supply
+            call.tenant, messages.CheckFolder(asked.folder), messages.CheckedFolder, programs.supply
         )
         if len(checked.content) > (size_max := CONTENT_REQUESTS * self._context.settings.request_bytes):
-            text = f"the exercise has more than {size_max} bytes: use fewer or shorter outputs"
-            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+            raise TooLarge(f"the exercise has more than {size_max} bytes: use fewer or shorter outputs")
         publication = Publication(
             asked.name, checked.content, asked.rules, (), asked.course, asked.dry_run, asked.course_id
         )
-        exercise = await self.store_version(request, teacher, publication, check_earlier)
+        exercise = await self.store_version(call, publication, check_earlier)
         revision = asked.revision if asked.dry_run else name_revision(exercise.id, exercise.version)
         status = HTTPStatus.OK if asked.dry_run or asked.revision else HTTPStatus.CREATED
         published = api.PublishedFolder(exercise, revision, checked.report)
-        return await self._context.offload(request, MIB, partial(line_reply, published, status))
+        return Rendering(MIB, partial(line_reply, published, status))
 
-    @route("POST", api.ARCHIVES, "packFolder", describe_response("A zip file.", ZIP), api.ArchiveAsked)
-    async def pack_folder(self, request: Request) -> Reply:
+    @teacher_route("POST", api.ARCHIVES, "packFolder", describe_response("A zip file.", ZIP))
+    async def pack_folder(self, call: TeacherCall, asked: api.ArchiveAsked) -> Reply:
         """Pack a folder."""
-        teacher, asked = await self._teachers.read(request, api.ArchiveAsked)
-        await self._check(request, partial(check_folder, asked.folder))
-        packed = await self._readers.perform(teacher.tenant, messages.PackFolder(asked.folder), bytes)
+        await _check(call, partial(check_folder, asked.folder))
+        packed = await self._readers.perform(call.tenant, messages.PackFolder(asked.folder), bytes)
         return Reply(HTTPStatus.OK, packed, ZIP, {"Content-Disposition": "attachment"})
 
-    async def _check(self, request: Request, check: Callable[[], None]) -> None:
-        """Refuse a folder before it takes a reader."""
-        try:
-            await self._context.offload(request, MIB, check)
-        except FolderTooLarge as error:
-            raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(error)) from error
-        except ConfigError as error:
-            raise invalid("$.folder", str(error)) from error
+
+async def _check(call: TeacherCall, check: Callable[[], None]) -> None:
+    """Refuse a folder before it takes a reader."""
+    try:
+        await call.offload(MIB, check)
+    except FolderTooLarge as error:
+        raise TooLarge(str(error)) from error
+    except ConfigError as error:
+        raise invalid("$.folder", str(error)) from error
+
+
+def name_revision(exercise: str, version: int) -> str:
+    """Return the `revision` of a version. It has the id, as a deleted exercise's name can be used again."""
+    return f"{exercise}.{version}"
+
+
+def _check_revision(asked: api.FolderPublication, stored: ExerciseRecord | None) -> None:
+    """Refuse a publication whose editor has not seen the newest version."""
+    name = asked.name
+    if asked.revision == (name_revision(stored.id, stored.newest.number) if stored else ""):
+        return
+    if stored is None:
+        text = f"you have no exercise {name} any more: publish it as a new one"
+    elif asked.revision:
+        newest = stored.newest.number
+        text = f"somebody has published version {newest} of {name} since you began: compare them first"
+    else:
+        text = f"you have an exercise {name} already: choose another name, or edit that one"
+    raise Conflict(text, path="$.revision")

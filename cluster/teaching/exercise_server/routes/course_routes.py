@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container
-from functools import partial
-from http import HTTPStatus
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import attrs
@@ -13,7 +11,7 @@ from msgspec.structs import replace
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import STUDENTS_MAX, Enrolments
+from cluster.api.exercises import Enrolments
 from cluster.api.gradebook import (
     COURSES,
     OWN_COURSE,
@@ -26,30 +24,30 @@ from cluster.api.gradebook import (
     CourseStudent,
     CourseTable,
     CourseView,
-    Score,
 )
-from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
+from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.route import route
-from cluster.gateway.store.engine import Engine
-from cluster.gateway.store.lanes import Lane
 from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHERS
-from cluster.teaching.exercise_server.routes.endpoints import ROW_BYTES, Rendering, TeacherEndpoints
-from cluster.teaching.exercise_server.routes.gradebook_routes import wants_export
+from cluster.teaching.exercise_server.routes.endpoints import (
+    ROW_BYTES,
+    Endpoints,
+    Rendering,
+    course_route,
+    store_route,
+    teacher_route,
+)
 from cluster.teaching.exercise_server.service import terms
 from cluster.teaching.exercise_server.service.adoption import count_adoptable
-from cluster.teaching.exercise_server.service.credentials import CourseCredential, Sign
-from cluster.teaching.exercise_server.service.documents import (
-    parse_number,
-    read_course,
-    read_course_exercises,
-)
+from cluster.teaching.exercise_server.service.credentials import CourseCredential
+from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.enrolment import identify_students, refuse_known
 from cluster.teaching.exercise_server.service.preview import open_change
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Teacher, refuse_archived
+from cluster.teaching.exercise_server.service.problems import Conflict, NotFound, QuotaFull, refuse_archived
+from cluster.teaching.exercise_server.service.teachers import CourseScope, TeacherCall, Transaction
 from cluster.teaching.exercise_server.service.unfinished import list_unfinished
 from cluster.teaching.exercise_server.store import courses, drafts, rosters, standings
-from cluster.teaching.exercise_server.store.courses import CourseRecord, MemberRecord
+from cluster.teaching.exercise_server.store.courses import MemberRecord
 from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
@@ -62,221 +60,143 @@ _CELL_BYTES = 50
 """The size of the work on one grade of a table, for `offload`."""
 
 
-class CourseRoutes(TeacherEndpoints):
-    """The endpoints."""
-
-    @route("POST", COURSES, "createCourse", Course, CourseAsked)
-    async def create(self, request: Request) -> Reply:
+class CourseRoutes(Endpoints):
+    @store_route("POST", COURSES, "createCourse", Course)
+    def create(self, transaction: Transaction, asked: CourseAsked) -> Course:
         """Create a course.
 
         If the tenant has a class list of this name, that one is returned.
         """
-        teacher, asked = await self._teachers.read(request, CourseAsked)
+        engine, tenant = transaction.engine, transaction.call.tenant
+        course = courses.find_named(engine.execute, tenant, asked.name)
+        if course is None and not has_room(engine, tenant, OVERHEAD):
+            raise QuotaFull
+        return read_course(engine, course or courses.add(engine.execute, tenant, asked.name))
 
-        def create(engine: Engine, _now: float) -> Course:
-            course = courses.find_named(engine.execute, teacher.tenant, asked.name)
-            if course is None and not has_room(engine, teacher.tenant, OVERHEAD):
-                raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
-            return read_course(engine, course or courses.add(engine.execute, teacher.tenant, asked.name))
-
-        return line_reply(await self._teachers.transact(create))
-
-    @route("GET", COURSES, "listCourses", CourseList)
-    async def list_courses(self, request: Request) -> Reply:
+    @store_route("GET", COURSES, "listCourses", CourseList)
+    def list_courses(self, transaction: Transaction) -> CourseList:
         """List your courses."""
-        tenant = self._teachers.authenticate(request).tenant
+        found = courses.list_all(transaction.execute, transaction.call.tenant)
+        return CourseList(tuple(read_course(transaction.engine, each) for each in found))
 
-        def read(engine: Engine, _now: float) -> CourseList:
-            found = courses.list_all(engine.execute, tenant)
-            return CourseList(tuple(read_course(engine, each) for each in found))
-
-        return line_reply(await self._teachers.transact(read, Lane.REPORTS))
-
-    @route("GET", COURSE, "getCourse", CourseTable, to=TEACHERS, errors=(400,), query={"export": FLAG})
-    async def show(self, request: Request, course: str) -> Reply:
+    @course_route("GET", COURSE, "getCourse", CourseTable, to=TEACHERS, errors=(400,), query={"export": FLAG})
+    def show(self, scope: CourseScope) -> Rendering:
         """Show the grades of all its exercises."""
-        teacher = self._teachers.authenticate(request)
-        tabulate = partial(self._tabulate, teacher, with_export=wants_export(request))
-        rendering = await self._teachers.on_course(teacher, course, tabulate, is_reading=True)
-        return await self._context.offload(request, *rendering)
+        return _tabulate(scope)
 
-    @route("DELETE", COURSE, "deleteCourse", Course)
-    async def delete(self, request: Request, course: str) -> Reply:
+    @teacher_route("DELETE", COURSE, "deleteCourse", Course)
+    async def delete(self, call: TeacherCall, course: str) -> Course:
         """Delete it with its students' attempts."""
-        teacher = self._teachers.authenticate(request)
 
-        def plan(engine: Engine, _now: float) -> tuple[Course, Deletion]:
-            record = self._teachers.find_course(engine, teacher, course)
-            return read_course(engine, record), Deletion.of_course(record)
+        def plan(transaction: Transaction) -> tuple[Course, Deletion]:
+            record = transaction.find_course(course)
+            return read_course(transaction.engine, record), Deletion.of_course(record)
 
-        described, deletion = await self._teachers.transact(plan, Lane.REPORTS)
-        await self._teachers.delete(deletion)
-        return line_reply(described)
+        return await call.delete(*await call.transact(plan, is_reading=True))
 
-    @route(
-        "POST", f"{COURSE}/students", "enrolInCourse", CourseTable, Enrolments, to=TEACHERS, errors=(403, 409)
-    )
-    async def enrol(self, request: Request, course: str) -> Reply:
+    @course_route("POST", f"{COURSE}/students", "enrolInCourse", CourseTable, to=TEACHERS, errors=(403, 409))
+    def enrol(self, scope: CourseScope, asked: Enrolments) -> Rendering:
         """Give students links for the course.
 
         All students are listed with their links. A teacher's link adds and gets only new ones.
         """
-        teacher, asked = await self._teachers.read(request, Enrolments)
+        course = scope.course
+        if course.platform:
+            raise Conflict("this course gets its students from a learning platform")
+        refuse_archived(course)
+        members = courses.list_members(scope.execute, course)
+        if scope.call.link:
+            refuse_known(asked, members, rosters.list_outside_ids(scope.execute, course))
+        people, changed_ids = identify_students(asked, members, rosters.list_dropped(scope.execute, course))
+        if not courses.enrol(scope.engine, course, people, changed_ids):
+            raise QuotaFull("a course and an exercise")
+        course = attrs.evolve(course, id_column=asked.id_column or course.id_column)
+        courses.update(scope.execute, course)
+        return _tabulate(attrs.evolve(scope, course=course), added={each.id for each in asked.students})
 
-        def enrol(engine: Engine, record: CourseRecord) -> Rendering:
-            if record.platform:
-                raise HttpProblem(
-                    HTTPStatus.CONFLICT, "this course gets its students from a learning platform"
-                )
-            refuse_archived(record)
-            members = courses.list_members(engine.execute, record)
-            if teacher.link:
-                refuse_known(asked, members, rosters.list_outside_ids(engine.execute, record))
-            people, changed_ids = identify_students(
-                asked, members, rosters.list_dropped(engine.execute, record)
-            )
-            if not courses.enrol(engine, record, people, changed_ids):
-                text = f"a course and an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
-                raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-            record = attrs.evolve(record, id_column=asked.id_column or record.id_column)
-            courses.update(engine.execute, record)
-            return self._tabulate(teacher, engine, record, added={each.id for each in asked.students})
-
-        return await self._context.offload(request, *await self._teachers.on_course(teacher, course, enrol))
-
-    @route("DELETE", f"{COURSE}/students/<student>", "revokeInCourse", CourseTable)
-    async def revoke(self, request: Request, course: str, student: str) -> Reply:
+    @course_route("DELETE", f"{COURSE}/students/<student>", "revokeInCourse", CourseTable)
+    def revoke(self, scope: CourseScope, student: int) -> Rendering:
         """Invalidate a student's credentials in the course."""
-        teacher = self._teachers.authenticate(request)
-        number = parse_number(student)
+        if not (members := courses.find_members(scope.execute, scope.course.id, [student])):
+            raise NotFound("there is no such student")
+        courses.revoke(scope.execute, scope.course.id, members[0].external)
+        return _tabulate(scope)
 
-        def revoke(engine: Engine, record: CourseRecord) -> Rendering:
-            if (member := courses.find_member(engine.execute, record.id, number)) is None:
-                raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student")
-            courses.revoke(engine.execute, record.id, member.external)
-            return self._tabulate(teacher, engine, record)
-
-        return await self._context.offload(request, *await self._teachers.on_course(teacher, course, revoke))
-
-    @route("PATCH", COURSE, "changeCourse", Course, CourseChange, to=TEACHERS, errors=(403, 409))
-    async def change(self, request: Request, course: str) -> Reply:
+    @course_route("PATCH", COURSE, "changeCourse", Course, to=TEACHERS, errors=(403, 409))
+    def change(self, scope: CourseScope, asked: CourseChange) -> Course:
         """Archive or unarchive it."""
-        teacher, asked = await self._teachers.read(request, CourseChange)
-        local = self._context.jobs.now()
+        course = scope.course
+        is_archiving = asked.archived and not course.is_archived
+        warnings = list_unfinished(scope.execute, course, scope.now) if is_archiving else ()
+        if is_archiving:
+            terms.check_archivable(scope.execute, course)
+        if asked.archived != course.is_archived and not asked.dry_run:
+            (terms.archive if asked.archived else terms.unarchive)(scope.execute, course)
+        changed = read_course(scope.engine, attrs.evolve(course, is_archived=asked.archived))
+        return replace(changed, warnings=warnings or UNSET)
 
-        def change(engine: Engine, record: CourseRecord) -> Course:
-            execute = engine.execute
-            is_archiving = asked.archived and not record.is_archived
-            warnings = list_unfinished(execute, record, engine.now(local)) if is_archiving else ()
-            if is_archiving:
-                terms.check_archivable(execute, record)
-            if asked.archived != record.is_archived and not asked.dry_run:
-                (terms.archive if asked.archived else terms.unarchive)(execute, record)
-            changed = read_course(engine, attrs.evolve(record, is_archived=asked.archived))
-            return replace(changed, warnings=warnings or UNSET)
-
-        return line_reply(
-            await self._teachers.on_course(teacher, course, change, is_preview=bool(asked.dry_run))
-        )
-
-    @route("POST", f"{COURSE}/copies", "copyCourse", CourseCopy, CourseCopyAsked, errors=(409,))
-    async def copy(self, request: Request, course: str) -> Reply:
+    @store_route("POST", f"{COURSE}/copies", "copyCourse", CourseCopy, errors=(409,))
+    def copy(self, transaction: Transaction, asked: CourseCopyAsked, course: str) -> CourseCopy:
         """Copy it with shifted times, and without students."""
-        teacher, asked = await self._teachers.read(request, CourseCopyAsked)
         try:
             zone = ZoneInfo(asked.zone)
         except (ValueError, ZoneInfoNotFoundError, OSError) as error:
             raise invalid("$.zone", "the gateway knows no such zone: send one like Europe/Berlin") from error
-
-        def copy(engine: Engine, now: float) -> CourseCopy:
-            source = self._teachers.find_course(engine, teacher, course)
-            with open_change(engine, Extent(source.tenant), is_dry_run=bool(asked.dry_run)) as target:
-                return terms.copy(target, source, asked, zone, now)
-
-        lane = Lane.REPORTS if asked.dry_run else Lane.EXERCISES
-        return line_reply(await self._teachers.transact(copy, lane))
+        source = transaction.find_course(course)
+        with open_change(transaction, Extent(source.tenant)) as target:
+            return terms.copy(target.engine, source, asked, zone, target.now)
 
     @route("GET", OWN_COURSE, "getOwnCourse", CourseView, to=STUDENT_LINKS)
     async def show_own(self, request: Request) -> Reply:
         """Show the exercises of your course's link."""
-        credential = self._students.authenticate_member(request)
-        return line_reply(await self._students.read_course(credential))
-
-    def _tabulate(
-        self,
-        teacher: Teacher,
-        engine: Engine,
-        course: CourseRecord,
-        *,
-        with_export: bool = False,
-        added: Container[str] = (),
-    ) -> Rendering:
-        """`added` has the ids of the new students, whose credentials even a link gets."""
-        execute = engine.execute
-        sign = self._students.sign
-        offered = read_course_exercises(execute, course)
-        selections = [Selection(exercise.id, course.key) for exercise in offered]
-        columns = standings.list_scores(execute, selections)
-        members = courses.list_members(execute, course)
-        described = read_course(engine, course)
-
-        drafted = drafts.list_unsubmitted_ids(execute, selections)
-        dropped = rosters.list_dropped(execute, course)
-        adoptable = count_adoptable(execute, course)
-
-        def complete(student: CourseStudent) -> CourseStudent:
-            points, total = scale_scores(student.scores, offered)
-            rows = [each.get(student.id) for each in columns]
-            return replace(
-                student,
-                credential=UNSET if teacher.link and student.id not in added else student.credential,
-                points=points,
-                total=total,
-                unsubmitted=tuple(student.id in each for each in drafted),
-                in_doubt=tuple(at for at, row in enumerate(rows) if row and row.is_withheld) or UNSET,
-                unmarked=tuple(at for at, row in enumerate(rows) if row and row.is_unmarked) or UNSET,
-            )
-
-        def render() -> Reply:
-            rows = [*map(complete, _list_rows(course, members, columns, sign))]
-            table = CourseTable(
-                described,
-                offered,
-                students=tuple(each for each in rows if each.id not in dropped),
-                dropped=tuple(each for each in rows if each.id in dropped),
-                adoptable=adoptable,
-            )
-            return line_reply(replace(table, export=tabulate_term(table)) if with_export else table)
-
-        return (described.students + len(dropped)) * (ROW_BYTES + _CELL_BYTES * len(offered)), render
+        return line_reply(await self._students.read_course(request))
 
 
-def _list_rows(
-    course: CourseRecord,
-    members: list[MemberRecord],
-    columns: list[dict[str, standings.ScoreRow]],
-    sign: Sign,
-) -> tuple[CourseStudent, ...]:
-    def list_scores(external: str) -> tuple[Score | None, ...]:
-        return tuple(each[external].score if external in each else None for each in columns)
+def _tabulate(scope: CourseScope, added: Container[str] = ()) -> Rendering:
+    """`added` has the ids of the new students, whose credentials even a link gets."""
+    execute, course, call = scope.execute, scope.course, scope.call
+    offered = read_course_exercises(execute, course)
+    selections = [Selection(exercise.id, course.key) for exercise in offered]
+    columns = standings.list_scores(execute, selections)
+    members = courses.list_members(execute, course)
+    described = read_course(scope.engine, course)
+    drafted = drafts.list_unsubmitted_ids(execute, selections)
+    dropped = rosters.list_dropped(execute, course)
+    adoptable = count_adoptable(execute, course)
 
-    if course.platform:
-        names = {external: row.name for each in columns for external, row in each.items()}
-        admitted = {external for each in columns for external, row in each.items() if not row.revoked}
-        return tuple(
-            CourseStudent(0, each, name, each not in admitted, list_scores(each))
-            for each, name in names.items()
+    def describe(member: MemberRecord) -> CourseStudent:
+        rows = [each.get(member.external) for each in columns]
+        scores = tuple(row.score if row else None for row in rows)
+        has_link = not (course.platform or member.revoked) and (not call.link or member.external in added)
+        return CourseStudent(
+            member.id,
+            member.external,
+            member.name,
+            member.revoked,
+            scores,
+            call.sign(CourseCredential(course.id, member.id, member.generation)) if has_link else UNSET,
+            *scale_scores(scores, offered),
+            unsubmitted=tuple(member.external in each for each in drafted),
+            in_doubt=tuple(at for at, row in enumerate(rows) if row and row.is_withheld) or UNSET,
+            unmarked=tuple(at for at, row in enumerate(rows) if row and row.is_unmarked) or UNSET,
         )
-    return tuple(
-        CourseStudent(
-            number=each.id,
-            id=each.external,
-            name=each.name,
-            revoked=each.revoked,
-            scores=list_scores(each.external),
-            credential=(
-                sign(CourseCredential(course.id, each.id, each.generation)) if not each.revoked else UNSET
-            ),
+
+    def render() -> CourseTable:
+        rows = [*map(describe, _list_launched(columns) if course.platform else members)]
+        table = CourseTable(
+            described,
+            offered,
+            students=tuple(each for each in rows if each.id not in dropped),
+            dropped=tuple(each for each in rows if each.id in dropped),
+            adoptable=adoptable,
         )
-        for each in members
-    )
+        return replace(table, export=tabulate_term(table)) if "export" in call.flags else table
+
+    return Rendering((described.students + len(dropped)) * (ROW_BYTES + _CELL_BYTES * len(offered)), render)
+
+
+def _list_launched(columns: list[dict[str, standings.ScoreRow]]) -> list[MemberRecord]:
+    """A platform's course has no class list. Its students are those who have opened an exercise."""
+    names = {external: row.name for each in columns for external, row in each.items()}
+    admitted = {external for each in columns for external, row in each.items() if not row.revoked}
+    return [MemberRecord(0, each, name, 0, each not in admitted) for each, name in names.items()]

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from cluster.api.authoring import FOLDER_DRAFT_ID
 from cluster.api.exercises import ID_DIGITS
 from cluster.api.problem_codes import RECEIPT
 from cluster.gateway.auth.audience import TOKENS, Audience, describe_bearer
 from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response
+from cluster.gateway.routes.route import route
 
 STUDENT_LINKS = Audience({"student": describe_bearer("The part of a student's link after `#`.")})
 """The handler verifies the link with `Students`."""
+student_route = partial(route, to=STUDENT_LINKS)
 
 TEACHER_LINKS_ONLY = Audience({"teacher": describe_bearer("The part of a teacher's link after `#`.")})
 TEACHERS = Audience({**TOKENS.schemes, **TEACHER_LINKS_ONLY.schemes})

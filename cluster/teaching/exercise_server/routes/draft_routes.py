@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
-from http import HTTPStatus
 from typing import NamedTuple
 
 import msgspec
@@ -14,18 +13,15 @@ from twisted.web.server import Request
 
 from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.errors import ConfigError, Unavailable
-from cluster.gateway.auth.early_check import GuardedRoute
-from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.parsing.run_request import decode_json
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.route import route
-from cluster.gateway.server.requests import body_of
 from cluster.gateway.store.engine import Engine
-from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, STUDENT_LINKS
+from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, student_route
+from cluster.teaching.exercise_server.routes.endpoints import Endpoints, open_json
 from cluster.teaching.exercise_server.service import unsubmitted
-from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.problems import Conflict, Forbidden, TooLarge
 from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids
-from cluster.teaching.exercise_server.service.students import DRAFTS, READS, Students
+from cluster.teaching.exercise_server.service.students import DRAFTS, READS
 from cluster.teaching.exercise_server.store import attempts, drafts
 from cluster.teaching.exercise_server.store.drafts import DraftRecord, NewDraft
 from cluster.teaching.exercise_server.store.quota import Space
@@ -52,18 +48,8 @@ class _SavedDraft(NamedTuple):
     record: DraftRecord
 
 
-class DraftRoutes:
-    """The endpoints."""
-
-    def __init__(self, context: RouteContext, students: Students, catalog: Catalog) -> None:
-        self._context = context
-        self._students = students
-        self._catalog = catalog
-
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        return (self._students.guard(DRAFT, DRAFTS),)
-
-    @route("GET", DRAFT, "getOwnDraft", StoredDraft, to=STUDENT_LINKS, errors=(403,))
+class DraftRoutes(Endpoints):
+    @student_route("GET", DRAFT, "getOwnDraft", StoredDraft, errors=(403,))
     async def show(self, request: Request) -> Reply:
         """Show your draft."""
         record = await self._students.read(self._students.authenticate(request, READS), _read, None)
@@ -71,13 +57,12 @@ class DraftRoutes:
             return line_reply(StoredDraft())
         return await self._context.offload(request, len(record.data), partial(_describe, record))
 
-    @route(
+    @student_route(
         "POST",
         DRAFT,
         "saveOwnDraft",
         StoredDraft,
         DraftAsked,
-        to=STUDENT_LINKS,
         errors=(403, 409, 411),
         query={},
         headers=RECEIPT_HEADER,
@@ -87,17 +72,16 @@ class DraftRoutes:
 
         It may not replace a draft that its client has not seen.
         """
-        body = body_of(request)
-        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
+        size, read = open_json(request)
 
         def parse() -> _ParsedDraft:
-            asked = decode_json(json_of(body, *kind), DraftAsked)
+            asked = decode_json(read(), DraftAsked)
             files = msgspec.msgpack.encode(asked.draft.files, order="sorted")
             return _ParsedDraft(asked, msgspec.msgpack.encode(asked.draft), files)
 
-        credential = await self._students.authenticate_work(request, DRAFTS, len(body), parse)
-        self._students.charge(request, DRAFTS, len(body) // COUNTED_BYTES)
-        parsed = await self._context.offload(request, len(body), parse)
+        credential = await self._students.authenticate_work(request, DRAFTS, size, parse)
+        self._students.charge(request, DRAFTS, size // COUNTED_BYTES)
+        parsed = await self._context.offload(request, size, parse)
         version, record = await self._students.write(
             request, credential, _write, parsed, replaces_earlier=True
         )
@@ -111,7 +95,7 @@ class DraftRoutes:
 def _read(engine: Engine, calls: Sequence[Call[None]]) -> list[DraftRecord | HttpProblem | None]:
     stored = drafts.read_all(engine.execute, list_student_ids(calls))
     return [
-        stored.get(session.student_id) if session.student else HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+        stored.get(session.student_id) if session.student else Forbidden(_PRACTICE)
         for session, _asked in calls
     ]
 
@@ -128,13 +112,12 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
         draft = parsed.request.draft
         student = session.student
         if student is None:
-            return HttpProblem(HTTPStatus.FORBIDDEN, _PRACTICE)
+            return Forbidden(_PRACTICE)
         if session.cohort.is_archived:
-            return HttpProblem(HTTPStatus.FORBIDDEN, "this course is archived")
+            return Forbidden("this course is archived")
         earlier = stored.get(student.id)
         if earlier and earlier.revision not in {draft.revision, *parsed.request.replaces}:
-            text = "another draft was saved meanwhile: read it, and name its revision in `replaces`"
-            return HttpProblem(HTTPStatus.CONFLICT, text)
+            return Conflict("another draft was saved meanwhile: read it, and name its revision in `replaces`")
         # Running punctual code with other input after the deadline must not make it late.
         saved = earlier.saved if earlier and unsubmitted.read_files(earlier) == draft.files else session.now
         is_submitted = unsubmitted.is_attempt(draft.files, submitted.get(student.id))
@@ -142,9 +125,9 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
         new = NewDraft(student, record, earlier, is_submitted, session.rules.deadline)
         if not space.take(session.exercise.tenant, new.growth, with_reserve=True):
             text = "there is no space for your draft: tell your teacher that the quota for exercises is full"
-            return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+            return TooLarge(text)
         accepted.append(new)
-        return _SavedDraft(session.exercise.version, new.record)
+        return _SavedDraft(session.version.number, new.record)
 
     results = [accept(call) for call in calls]
     drafts.write(engine.execute, accepted)
@@ -153,7 +136,7 @@ def _write(engine: Engine, calls: Sequence[Call[_ParsedDraft]]) -> list[_SavedDr
 
 def _mark_starter(engine: Engine, calls: Sequence[Call[str]]) -> list[None]:
     for session, revision in calls:
-        drafts.mark(engine.execute, session.student_id, revision, is_submitted=True)
+        drafts.mark(engine.execute, session.student_id, revision)
     return [None] * len(calls)
 
 

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-import secrets
-from datetime import UTC, datetime
+from functools import partial
 from http import HTTPStatus
 
 from msgspec import UNSET
 
-from twisted.web.server import Request
-
-from cluster.api.exercises import ID_DIGITS
 from cluster.api.gradebook import (
     INVITATIONS_MAX,
     OFFERS,
@@ -24,121 +20,103 @@ from cluster.api.gradebook import (
     TeacherLinkAsked,
     TeacherView,
 )
-from cluster.gateway.problems import HttpProblem, Reply, invalid, line_reply
-from cluster.gateway.routes.route import route
-from cluster.gateway.store.engine import Engine
-from cluster.gateway.store.lanes import Lane
+from cluster.api.times import convert_unix_time
+from cluster.gateway.problems import HttpProblem, invalid
 from cluster.teaching.exercise_server.routes.declarations import TEACHER_LINKS_ONLY
-from cluster.teaching.exercise_server.routes.endpoints import TeacherEndpoints
+from cluster.teaching.exercise_server.routes.endpoints import Endpoints, store_route, teacher_route
 from cluster.teaching.exercise_server.service.credentials import OfferCredential, TeacherCredential
 from cluster.teaching.exercise_server.service.documents import read_course
+from cluster.teaching.exercise_server.service.problems import NotFound, TooLarge
+from cluster.teaching.exercise_server.service.teachers import TeacherCall, Transaction, refuse_link
 from cluster.teaching.exercise_server.store import courses, invitations
+from cluster.teaching.exercise_server.store.exercises import draw_id
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 
 OFFER_S = 30 * 24 * 3600
 """Time in which an instructor must enter the code of an offer."""
 
 
-class LinkRoutes(TeacherEndpoints):
-    """The endpoints. Only a token gets a link, so a link can't extend its own life."""
+class LinkRoutes(Endpoints):
+    """Only a token gets a link, so a link can't extend its own life."""
 
-    @route("POST", TEACHER_LINKS, "createTeacherLink", TeacherLink, TeacherLinkAsked, errors=(404,))
-    async def create(self, request: Request) -> Reply:
+    @teacher_route("POST", TEACHER_LINKS, "createTeacherLink", TeacherLink, errors=(404,))
+    async def create(self, call: TeacherCall, asked: TeacherLinkAsked) -> TeacherLink:
         """Get a link to the teacher's page."""
-        teacher, asked = await self._teachers.read(request, TeacherLinkAsked)
         exercise, course, name = asked.exercise or "", asked.course or "", asked.name or ""
         if not exercise and not course:
             raise invalid("$.exercise", "name an exercise, a course, or both")
         expires = int(self._context.jobs.now()) + asked.valid_s
-        new = Invitation(name and _draw_id(), exercise, course, name, datetime.fromtimestamp(expires, UTC))
+        new = Invitation(name and draw_id(), exercise, course, name, convert_unix_time(expires))
 
-        def admit(engine: Engine, now: float) -> None:
+        def admit(transaction: Transaction) -> None:
             if exercise:
-                self._teachers.find_scope(engine, teacher, exercise, course, now)
+                transaction.find_scope(exercise, course)
             else:
-                self._teachers.find_course(engine, teacher, course)
+                transaction.find_course(course)
             if name:
-                if len(invitations.list_all(engine.execute, teacher.tenant, now)) >= INVITATIONS_MAX:
-                    text = f"you have {INVITATIONS_MAX} valid invitations: revoke one"
-                    raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-                invitations.add(engine.execute, new, now)
+                if len(_list_invitations(transaction)) >= INVITATIONS_MAX:
+                    raise TooLarge(f"you have {INVITATIONS_MAX} valid invitations: revoke one")
+                invitations.add(transaction.execute, new, transaction.now)
 
-        await self._teachers.transact(admit, Lane.EXERCISES if name else Lane.REPORTS)
+        await call.transact(admit, is_reading=not name)
         link = TeacherCredential(exercise, course, expires, bool(asked.assistant), name, new.id)
-        return line_reply(TeacherLink(self._students.sign(link), new.expires))
+        return TeacherLink(call.sign(link), new.expires)
 
-    @route("GET", TEACHER_LINKS, "listInvitations", InvitationList)
-    async def list_invitations(self, request: Request) -> Reply:
+    @store_route("GET", TEACHER_LINKS, "listInvitations", InvitationList)
+    def list_invitations(self, transaction: Transaction) -> InvitationList:
         """List your links that have a name."""
-        tenant = self._teachers.authenticate(request).tenant
-        found = await self._teachers.transact(
-            lambda engine, now: invitations.list_all(engine.execute, tenant, now), Lane.REPORTS
-        )
-        return line_reply(InvitationList(found))
+        return InvitationList(_list_invitations(transaction))
 
-    @route("DELETE", f"{TEACHER_LINKS}/<invitation>", "revokeInvitation", Invitation)
-    async def revoke(self, request: Request, invitation: str) -> Reply:
+    @store_route("DELETE", f"{TEACHER_LINKS}/<invitation>", "revokeInvitation", Invitation)
+    def revoke(self, transaction: Transaction, invitation: str) -> Invitation:
         """Revoke a link that has a name."""
-        tenant = self._teachers.authenticate(request).tenant
+        for each in _list_invitations(transaction):
+            if each.id == invitation:
+                invitations.delete(transaction.execute, invitation)
+                return each
+        raise NotFound("this invitation has expired, or is revoked already")
 
-        def delete(engine: Engine, now: float) -> Invitation:
-            for each in invitations.list_all(engine.execute, tenant, now):
-                if each.id == invitation:
-                    invitations.delete(engine.execute, invitation)
-                    return each
-            raise HttpProblem(HTTPStatus.NOT_FOUND, "this invitation has expired, or is revoked already")
-
-        return line_reply(await self._teachers.transact(delete))
-
-    @route("POST", OFFERS, "createOffer", Offer, OfferAsked, errors=(404,))
-    async def offer(self, request: Request) -> Reply:
+    @teacher_route("POST", OFFERS, "createOffer", Offer, errors=(404,))
+    async def offer(self, call: TeacherCall, asked: OfferAsked) -> Offer:
         """Offer exercises to a learning platform's course.
 
         The response has a code. Nothing is stored until an instructor enters it.
         """
-        teacher, asked = await self._teachers.read(request, OfferAsked)
         offered = tuple(dict.fromkeys(asked.exercises))
+        await call.transact(lambda transaction: [*map(transaction.find_exercise, offered)], is_reading=True)
+        code = OfferCredential(offered, draw_id(), int(self._context.jobs.now()) + OFFER_S)
+        return Offer(call.sign(code), convert_unix_time(code.expires))
 
-        def check(engine: Engine, _now: float) -> None:
-            for each in offered:
-                self._teachers.find_exercise(engine, teacher, each)
-
-        await self._teachers.transact(check, Lane.REPORTS)
-        code = OfferCredential(offered, _draw_id(), int(self._context.jobs.now()) + OFFER_S)
-        return line_reply(Offer(self._students.sign(code), datetime.fromtimestamp(code.expires, UTC)))
-
-    @route("GET", TEACHER, "getTeacherView", TeacherView, to=TEACHER_LINKS_ONLY)
-    async def show(self, request: Request) -> Reply:
+    @teacher_route("GET", TEACHER, "getTeacherView", TeacherView, to=TEACHER_LINKS_ONLY)
+    async def show(self, call: TeacherCall) -> TeacherView:
         """Show what your link opens."""
-        teacher = self._teachers.authenticate(request)
-        if (link := teacher.link) is None:
-            raise self._teachers.refuse_link()
-
-        def read(engine: Engine, now: float) -> TeacherView:
-            course = self._teachers.find_course(engine, teacher, link.course) if link.course else None
-            ids = [link.exercise]
-            if course and not link.exercise:
-                ids = [each.exercise for each in courses.list_of_course(engine.execute, course)]
-            scopes = [self._teachers.find_scope(engine, teacher, each, "", now) for each in ids]
-            tenant = course.tenant if course else scopes[0].exercise.tenant  # a link names none
-            return TeacherView(
-                read_course(engine, course) if course else None,
-                link.exercise,
-                tuple(each.describe(self._students.sign) for each in scopes),
-                datetime.fromtimestamp(link.expires, UTC),
-                datetime.fromtimestamp(round(now, 3), UTC),
-                link.is_assistant or UNSET,
-                list_quota_warnings(engine, tenant) or UNSET,
-                link.name or UNSET,
-            )
-
         try:
-            return line_reply(await self._teachers.transact(read, Lane.REPORTS))
+            if call.link:
+                return await call.transact(partial(_read_view, call.link))
         except HttpProblem as problem:
-            if problem.status == HTTPStatus.NOT_FOUND:  # its exercise or course is gone
-                raise self._teachers.refuse_link() from problem
-            raise
+            if problem.status != HTTPStatus.NOT_FOUND:  # or else its exercise or course is gone
+                raise
+        raise refuse_link(self._context.access)
 
 
-def _draw_id() -> str:
-    return secrets.token_hex(ID_DIGITS // 2)
+def _list_invitations(transaction: Transaction) -> tuple[Invitation, ...]:
+    return invitations.list_all(transaction.execute, transaction.call.tenant, transaction.now)
+
+
+def _read_view(link: TeacherCredential, transaction: Transaction) -> TeacherView:
+    course = transaction.find_course(link.course) if link.course else None
+    ids = [link.exercise]
+    if course and not link.exercise:
+        ids = [each.exercise for each in courses.list_of_course(transaction.execute, course)]
+    scopes = [*map(transaction.find_scope, ids)]
+    tenant = course.tenant if course else scopes[0].exercise.tenant  # a link names none
+    return TeacherView(
+        read_course(transaction.engine, course) if course else None,
+        link.exercise,
+        tuple(each.describe() for each in scopes),
+        convert_unix_time(link.expires),
+        convert_unix_time(transaction.now),
+        link.is_assistant or UNSET,
+        list_quota_warnings(transaction.engine, tenant) or UNSET,
+        link.name or UNSET,
+    )

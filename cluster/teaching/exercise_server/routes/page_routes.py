@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-import re
-from http import HTTPStatus
-
 from twisted.web.server import Request
 
-from cluster.api.exercises import ID_DIGITS, PAGE
+from cluster.api.exercises import PAGE
 from cluster.api.gradebook import COURSE_PAGE, TEACHER_PAGE
 from cluster.gateway.auth.audience import PUBLIC
-from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.problems import Reply
 from cluster.gateway.routes.assets import WEB_PAGE, prepare_page, read_pages
 from cluster.gateway.routes.route import route
+from cluster.teaching.exercise_server.service.problems import NotFound
+from cluster.teaching.exercise_server.store.exercises import ID
 
 PACKAGE = "cluster.teaching.exercise_server"
 
@@ -24,8 +23,6 @@ _ANY_FRAME = "*"
 
 
 class PageRoutes:
-    """The endpoints."""
-
     def __init__(self) -> None:
         self._files = read_pages(PACKAGE)
 
@@ -41,20 +38,12 @@ class PageRoutes:
         _require_id(course, "a course")
         return prepare_page(self._files["course.html"], _ANY_FRAME)
 
-    @route(
-        "GET",
-        TEACHER_PAGE,
-        "teacherPage",
-        WEB_PAGE,
-        to=PUBLIC,
-        summary="Show the teacher's page. It reads the credential from the link's fragment. "
-        "Without one, it asks for the token.",
-    )
+    @route("GET", TEACHER_PAGE, "teacherPage", WEB_PAGE, to=PUBLIC)
     async def teacher(self, _request: Request) -> Reply:
-        """Return the teacher's page."""
+        """Show the teacher's page. It reads the credential from the link's fragment, or asks for a token."""
         return prepare_page(self._files["teach.html"], _ANY_FRAME)
 
 
 def _require_id(text: str, what: str) -> None:
-    if not re.fullmatch(f"[0-9a-f]{{{ID_DIGITS}}}", text):
-        raise HttpProblem(HTTPStatus.NOT_FOUND, f"this is no link of {what}: check that it is complete")
+    if not ID.fullmatch(text):
+        raise NotFound(f"this is no link of {what}: check that it is complete")

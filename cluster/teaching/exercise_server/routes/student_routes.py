@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from datetime import UTC, datetime
-from functools import partial
+from functools import cached_property, partial
 from http import HTTPStatus
-from typing import NamedTuple
 
 import attrs
 import msgspec
@@ -23,38 +22,31 @@ from cluster.api.exercises import (
     SubmittedFiles,
 )
 from cluster.api.schemas import KEY_CHARACTERS_MAX
+from cluster.api.times import convert_unix_time
 from cluster.core.shared.quota import Quota
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
-from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.jobs import WAIT_MAX_S
 from cluster.gateway.routes.openapi_parts import BYTES, FLAG, STRING, describe_response, up_to
 from cluster.gateway.routes.query_parameters import integer
-from cluster.gateway.routes.route import route
-from cluster.gateway.server.requests import body_of, correlation_of
+from cluster.gateway.server.requests import correlation_of
 from cluster.gateway.store.engine import Engine
-from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, STUDENT_LINKS
+from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, student_route
+from cluster.teaching.exercise_server.routes.endpoints import Endpoints, open_json
 from cluster.teaching.exercise_server.service import rules
-from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
 from cluster.teaching.exercise_server.service.disclosure import Disclosure
-from cluster.teaching.exercise_server.service.documents import (
-    decode_attempt,
-    parse_number,
-    parse_submission,
-)
+from cluster.teaching.exercise_server.service.documents import decode_attempt, parse_number, parse_submission
 from cluster.teaching.exercise_server.service.practice_quota import PracticeQuota
-from cluster.teaching.exercise_server.service.queue import POLL_S, AttemptQueue
-from cluster.teaching.exercise_server.service.runner import Purpose, Runner
+from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound
+from cluster.teaching.exercise_server.service.queue import POLL_S
+from cluster.teaching.exercise_server.service.runner import Purpose
 from cluster.teaching.exercise_server.service.sessions import Call, Session, list_student_ids, read_callers
-from cluster.teaching.exercise_server.service.standings import Standing
-from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS, Students
+from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS
 from cluster.teaching.exercise_server.service.submissions import Submission, accept_submissions
 from cluster.teaching.exercise_server.store import attempts, standings
 from cluster.teaching.exercise_server.store.attempts import StoredAttempt
-from cluster.teaching.scoring.gradebook.grades import is_late
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
 ATTACHMENT = f"{ATTACHMENTS}/<attachment>"
@@ -79,60 +71,39 @@ _DOWNLOAD_HEADERS = {
 }
 
 
-class _Overview(NamedTuple):
-    """The content of a student's page; `standing` is None for practice."""
+class StudentRoutes(Endpoints):
+    @cached_property
+    def _waits(self) -> Quota:
+        return Quota(max(2, self._context.settings.connections_max // 2))
 
-    session: Session
-    standing: Standing | None
-    history: tuple[GradeChange, ...]
+    @cached_property
+    def _practice(self) -> PracticeQuota:
+        return PracticeQuota()
 
-
-class StudentRoutes:
-    """The endpoints."""
-
-    def __init__(
-        self,
-        context: RouteContext,
-        students: Students,
-        catalog: Catalog,
-        runner: Runner,
-        queue: AttemptQueue,
-    ) -> None:
-        self._context = context
-        self._students = students
-        self._catalog = catalog
-        self._runner = runner
-        self._queue = queue
-        self._waits = Quota(max(2, context.settings.connections_max // 2))
-        self._practice = PracticeQuota()
-
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        return (self._students.guard(ATTEMPTS, PROGRAMS),)
-
-    @route("GET", STUDENT, "getOwnExercise", StudentView, to=STUDENT_LINKS)
+    @student_route("GET", STUDENT, "getOwnExercise", StudentView)
     async def show(self, request: Request) -> Reply:
         """Show the exercise of your link, and your attempts."""
         credential = self._students.authenticate(request, READS)
-        session, standing, history = await self._students.read(credential, _read_overviews, None)
-        exercise = session.exercise
+        disclosure, history = await self._students.read(credential, _read_overviews, None)
+        session = disclosure.session
         student = session.student
-        own = standing.attempts if standing else ()
+        own = disclosure.standing.attempts if disclosure.standing else ()
         view = StudentView(
-            id=exercise.id,
-            title=exercise.title,
-            version=exercise.version,
-            points_max=exercise.points_max,
+            id=session.exercise.id,
+            title=session.version.title,
+            version=session.version.number,
+            points_max=session.version.points_max,
             rules=session.rules,
             student=(student.name or student.external) if student else None,
             refusal=rules.explain_refusal(session.rules, own, session.now),
             attempts_left=rules.count_left(session.rules, own) if student else None,
             attempts=(),
             now=datetime.fromtimestamp(round(session.now, 3), UTC),
-            manual=exercise.manual or msgspec.UNSET,
+            manual=session.version.manual or msgspec.UNSET,
         )
-        view = Disclosure(session, standing).complete_view(view, history)
+        view = disclosure.complete_view(view, history)
         if rules.has_opened(session.rules, session.now):
-            loaded = await self._catalog.get(exercise.id, exercise.version)
+            loaded = await self._catalog.open(session)
             view = msgspec.structs.replace(
                 view,
                 statement=loaded.statement,
@@ -143,65 +114,58 @@ class StudentRoutes:
             )
         return line_reply(view)
 
-    @route(
+    @student_route(
         "POST",
         ATTEMPTS,
         "submit",
         _SUBMITTED,
         SubmittedFiles,
-        to=STUDENT_LINKS,
         errors=(403, 409, 411),
         query=_WAITING,
         headers=_HEADERS,
     )
     async def submit(self, request: Request) -> Reply:
         """Submit files; with `wait`, respond once they are graded."""
-        body = body_of(request)
+        size, read = open_json(request)
         key = key_of(request)
-        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
-        parse = partial(parse_submission, body, *kind)
+        parse = partial(parse_submission, read)
         credential = await self._students.authenticate_work(
-            request, PROGRAMS, len(body), lambda: Submission(key, parse()[1])
+            request, PROGRAMS, size, lambda: Submission(key, parse()[1])
         )
-        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
-        until_timeout = _is_until_timeout(request)
-        submitted, encoded = await self._context.offload(request, len(body), parse)
+        waiting = _read_waiting(request)
+        submitted, encoded = await self._context.offload(request, size, parse)
         if credential.student == PRACTICE:
-            return await self._practise(request, credential, submitted, len(body))
+            return await self._practise(request, credential, submitted, size)
         number = await self._students.write(request, credential, accept_submissions, Submission(key, encoded))
         self._queue.wake()
-        attempt = await self._wait(request, credential, number, wait_s, until_timeout=until_timeout)
+        attempt = await self._wait(request, credential, number, *waiting)
         status = HTTPStatus.ACCEPTED if attempt.status == "pending" else HTTPStatus.OK
         attempt = msgspec.structs.replace(attempt, submission=None)
         return line_reply(attempt, status, {"Location": f"{ATTEMPTS}/{number}"})
 
-    @route("GET", ATTEMPT, "getOwnAttempt", Attempt, to=STUDENT_LINKS, errors=(400,), query=_WAITING)
+    @student_route("GET", ATTEMPT, "getOwnAttempt", Attempt, errors=(400,), query=_WAITING)
     async def attempt(self, request: Request, number: str) -> Reply:
         """Show one of your attempts; with `wait`, once it is graded."""
         credential = self._students.authenticate(request, READS)
-        wait_s = integer(request, b"wait", 0, WAIT_MAX_S)
-        until_timeout = _is_until_timeout(request)
-        attempt = await self._wait(
-            request, credential, parse_number(number), wait_s, until_timeout=until_timeout
+        return line_reply(
+            await self._wait(request, credential, parse_number(number), *_read_waiting(request))
         )
-        return line_reply(attempt)
 
-    @route("GET", ATTACHMENT, "getAttachment", describe_response("The file.", BYTES), to=STUDENT_LINKS)
+    @student_route("GET", ATTACHMENT, "getAttachment", describe_response("The file.", BYTES))
     async def download(self, request: Request, attachment: str) -> Reply:
         """Download an image or a handout of the statement, by its `data-attachment`."""
         # Only the files that `publish` has listed are served, and only once the statement is visible.
         credential = self._students.authenticate(request, DOWNLOADS)
         session = await self._students.open_session(credential)
-        exercise = session.exercise
         if rules.has_opened(session.rules, session.now):
-            loaded = await self._catalog.get(exercise.id, exercise.version)
+            loaded = await self._catalog.open(session)
             if (content := loaded.attachments.get(attachment)) is not None:
                 self._students.charge(request, DOWNLOADS, len(content) // BYTES_PER_DOWNLOAD)
                 return Reply(HTTPStatus.OK, content, BYTES, _DOWNLOAD_HEADERS)
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "the statement has no such file: reload the page")
+        raise NotFound("the statement has no such file: reload the page")
 
     async def _wait(
-        self, request: Request, credential: Credential, number: int, wait_s: int, *, until_timeout: bool
+        self, request: Request, credential: Credential, number: int, wait_s: int, until_timeout: bool
     ) -> Attempt:
         """Poll too, as a notification may be lost. Beyond the quota of waits, respond at once."""
         clock = self._context.node.clock
@@ -227,55 +191,54 @@ class StudentRoutes:
                     finished.addErrback(lambda _cancelled: None).cancel()
         finally:
             self._waits.release(holder)
-        late = is_late(stored.summary, disclosure.session.rules)
+        decode = partial(decode_attempt, stored, disclosure.session.rules)
         return await self._context.offload(
-            request, stored.size, lambda: disclosure.complete_attempt(*decode_attempt(stored, late=late))
+            request, stored.size, lambda: disclosure.complete_attempt(*decode())
         )
 
     async def _practise(
         self, request: Request, credential: Credential, submitted: SubmittedFiles, size: int
     ) -> Reply:
         session = await self._students.open_session(credential)
-        exercise = session.exercise
         if refusal := rules.explain_refusal(session.rules, (), session.now):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, refusal)
-        loaded = await self._catalog.get(exercise.id, exercise.version)
-        correlation = msgspec.structs.replace(correlation_of(request), attempt=exercise.id)
+            raise Forbidden(refusal)
+        loaded = await self._catalog.open(session)
+        correlation = msgspec.structs.replace(correlation_of(request), attempt=session.exercise.id)
         student = self._context.holder(request)
-        options = SubmitOptions(tenant=exercise.tenant, student=student, correlation=correlation)
+        options = SubmitOptions(tenant=session.exercise.tenant, student=student, correlation=correlation)
         with self._practice.hold(student, size) as on_long:
             options = attrs.evolve(options, on_long=on_long)
             graded = await self._runner.grade(loaded, submitted, options, Purpose.PRACTICE)
         result = graded.results.public
-        created = datetime.fromtimestamp(round(session.now, 3), UTC)
-        maximum = None if graded.is_free and exercise.seal else result.points_max
         attempt = Attempt(
-            0,
-            exercise.version,
-            created,
-            "ungraded" if result.points is None else "graded",
-            result.points,
-            maximum,
+            number=0,
+            version=session.version.number,
+            created=convert_unix_time(session.now),
+            status="ungraded" if result.points is None else "graded",
+            points=result.points,
+            points_max=None if graded.is_free and session.version.seal else result.points_max,
         )
         return line_reply(Disclosure(session, None).complete_attempt(attempt, graded.results))
 
 
-def _read_overviews(engine: Engine, calls: Sequence[Call[None]]) -> list[_Overview]:
+def _read_overviews(
+    engine: Engine, calls: Sequence[Call[None]]
+) -> list[tuple[Disclosure, list[GradeChange]]]:
     callers = read_callers(engine, calls)
     histories = standings.list_histories(engine.execute, list_student_ids(calls))
     return [
-        _Overview(session, callers.get(session.student_id), tuple(histories[session.student_id]))
+        (Disclosure(session, callers.get(session.student_id)), histories[session.student_id])
         for session, _asked in calls
     ]
 
 
-def _is_until_timeout(request: Request) -> bool:
-    """Whether a wait ends at the first timeout. Clients that do not know of these would ask again at once."""
-    return bool(integer(request, b"until_timeout", 0, 1))
+def _read_waiting(request: Request) -> tuple[int, bool]:
+    """Return a wait's seconds, and whether a timeout ends it. Other clients would ask again at once."""
+    return integer(request, b"wait", 0, WAIT_MAX_S), bool(integer(request, b"until_timeout", 0, 1))
 
 
 def _has_secrets(session: Session) -> bool:
-    return bool(session.exercise.seal or (session.student and session.student.marks))
+    return bool(session.version.seal or (session.student and session.student.marks))
 
 
 def _read_attempts(
@@ -289,5 +252,5 @@ def _read_attempts(
         if stored := found.get((session.student_id, number)):
             results.append((Disclosure(session, callers.get(session.student_id)), stored))
         else:
-            results.append(HttpProblem(HTTPStatus.NOT_FOUND, "you have no such attempt"))
+            results.append(NotFound("you have no such attempt"))
     return results

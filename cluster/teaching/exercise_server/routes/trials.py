@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from http import HTTPStatus
+from functools import partial
 
 import msgspec
 
@@ -12,12 +12,11 @@ from twisted.web.server import Request
 from cluster.api import exercises as api
 from cluster.api.assist import CompletionsRequest, DiagnosticsRequest
 from cluster.api.schemas import ProgramResult, RunRequest
-from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, bearer, qualify_tenant
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import ParsedRequest
-from cluster.gateway.parsing.run_request import decode_json, json_of
-from cluster.gateway.problems import HttpProblem, Reply
+from cluster.gateway.parsing.run_request import decode_json
+from cluster.gateway.problems import Reply, invalid
 from cluster.gateway.routes.assist import (
     BYTES_PER_QUERY,
     FOUND_COMPLETIONS,
@@ -29,12 +28,14 @@ from cluster.gateway.routes.connect import ConnectRoute
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.routes.responses import json_reply
-from cluster.gateway.routes.route import Route, route, routes_of
+from cluster.gateway.routes.route import Route, routes_of
 from cluster.gateway.routes.socket_session import SocketSessions
-from cluster.gateway.server.requests import address_of, body_of, correlation_of
-from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS
+from cluster.gateway.server.requests import address_of, correlation_of
+from cluster.teaching.exercise_server.routes.declarations import student_route
+from cluster.teaching.exercise_server.routes.endpoints import open_json
 from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion
 from cluster.teaching.exercise_server.service.credentials import Credential
+from cluster.teaching.exercise_server.service.problems import Forbidden
 from cluster.teaching.exercise_server.service.rules import explain_unavailable
 from cluster.teaching.exercise_server.service.runner import Runner
 from cluster.teaching.exercise_server.service.students import PROGRAMS, QUERIES, Students
@@ -44,18 +45,18 @@ _OWN_SCHEMAS: dict[type, type[api.StudentSources]] = {
     CompletionsRequest: api.StudentCursor,
 }
 _OPENED = describe_response("The WebSocket is open.", status=101)
-_QUERY = {"to": STUDENT_LINKS, "errors": (403, 411), "query": {}}
+_post = partial(student_route, "POST", errors=(403, 411), query={})
 
 
 class _StudentAssist(AssistRoutes):
     """The endpoints for editors, at the students' paths."""
 
-    @route("POST", api.DIAGNOSTICS, "getOwnDiagnostics", FOUND_DIAGNOSTICS, api.StudentSources, **_QUERY)
+    @_post(api.DIAGNOSTICS, "getOwnDiagnostics", FOUND_DIAGNOSTICS, api.StudentSources)
     async def diagnostics(self, request: Request) -> Reply:
         """Return the errors and warnings of your files."""
         return await super().diagnostics(request)
 
-    @route("POST", api.COMPLETIONS, "getOwnCompletions", FOUND_COMPLETIONS, api.StudentCursor, **_QUERY)
+    @_post(api.COMPLETIONS, "getOwnCompletions", FOUND_COMPLETIONS, api.StudentCursor)
     async def completions(self, request: Request) -> Reply:
         """Return the names that may stand at a cursor in your files."""
         return await super().completions(request)
@@ -83,7 +84,7 @@ class _StudentSessions(SocketSessions):
 
 
 class TrialRoutes:
-    """The endpoints. Their programs run as the teacher's tenant, and without the cache."""
+    """Programs run as the teacher's tenant, and without the cache."""
 
     def __init__(self, context: RouteContext, students: Students, catalog: Catalog, runner: Runner) -> None:
         self._context = context
@@ -96,34 +97,19 @@ class TrialRoutes:
     def routes(self) -> Iterable[Route]:
         return (*routes_of(self), *self._assist.routes())
 
-    def guarded_routes(self) -> Iterable[GuardedRoute]:
-        queries = (self._students.guard(each.path, QUERIES) for each in self._assist.routes())
-        return (self._students.guard(api.RUN, PROGRAMS), *queries)
-
-    @route(
-        "POST",
-        api.RUN,
-        "runOwnCode",
-        ProgramResult,
-        api.StudentProgram,
-        to=STUDENT_LINKS,
-        errors=(403, 411),
-        query={},
-    )
+    @_post(api.RUN, "runOwnCode", ProgramResult, api.StudentProgram)
     async def run(self, request: Request) -> Reply:
         """Run your files with the locked ones.
 
         The input is prepared: this is for clients that can't open a WebSocket.
         """
         self._students.authenticate(request, PROGRAMS)
-        body = body_of(request)
-        kind = request.getHeader("Content-Type"), request.getHeader("Content-Encoding")
-        text = await self._context.offload(request, len(body), lambda: json_of(body, *kind))
+        text = await self._context.offload(request, *open_json(request))
         parsed = await self._read(request, None, text)
         response = await self._context.run(parsed.program, parsed.options)
         return json_reply(response, self._context.node.view)
 
-    @route("GET", api.CONNECT, "connectOwnCode", _OPENED, to=STUDENT_LINKS, errors=(400, 426))
+    @student_route("GET", api.CONNECT, "connectOwnCode", _OPENED, errors=(400, 426))
     async def connect(self, request: Request) -> None:
         """Open a WebSocket as `/v1/connect` does; its `request` is a `StudentProgram`."""
         await self._connect.connect(request)
@@ -136,19 +122,17 @@ class TrialRoutes:
         def complete() -> RunRequest:
             own = decode_json(body, api.StudentProgram)
             if own.unit_tests and not trial.grades_tests:
-                detail = "$.unit_tests: this exercise does not ask for tests"
-                raise HttpProblem(HTTPStatus.UNPROCESSABLE_ENTITY, detail)
+                raise invalid("$.unit_tests", "this exercise does not ask for tests")
             return trial.build_run(own)
 
         weight = len(body) + trial.size
         asked = await self._context.offload(request, weight, complete)
         program = await self._runner.prepare(tenant, weight, asked, trial.uploads)
-        share = self._context.access.charge(tenant)
         options = SubmitOptions(
             read_cache=False,
             write_cache=False,
             tenant=qualify_tenant(tenant),
-            share=share,
+            share=self._context.access.charge(tenant),
             student=self._context.holder(request),
             correlation=correlation_of(request),
         )
@@ -158,7 +142,7 @@ class TrialRoutes:
         tenant, loaded = await self._open(self._students.authenticate(request, QUERIES))
         trial = loaded.trial
         if trial.has_jars:  # the compiler of queries would report their classes as missing
-            raise HttpProblem(HTTPStatus.FORBIDDEN, "this exercise has jars, so only a run shows errors")
+            raise Forbidden("this exercise has jars, so only a run shows errors")
         self._students.charge(request, QUERIES, (size + trial.size) // BYTES_PER_QUERY)
 
         def decode(text: bytes, schema: type[DiagnosticsRequest]) -> DiagnosticsRequest:
@@ -170,7 +154,6 @@ class TrialRoutes:
     async def _open(self, credential: Credential) -> tuple[str, LoadedVersion]:
         """Return the tenant and the current version of an exercise in which students may run code now."""
         session = await self._students.open_session(credential)
-        exercise = session.exercise
         if reason := explain_unavailable(session.rules, session.now):
-            raise HttpProblem(HTTPStatus.FORBIDDEN, reason)
-        return exercise.tenant, await self._catalog.get(exercise.id, exercise.version)
+            raise Forbidden(reason)
+        return session.exercise.tenant, await self._catalog.open(session)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import datetime
-from http import HTTPStatus
 from typing import Any
 
 import attrs
@@ -13,25 +12,25 @@ from msgspec import UNSET
 from cluster.api.exercises import Adjustments
 from cluster.api.gradebook import AdjustmentsAsked, AdjustmentValues
 from cluster.api.times import format_time
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.preview import Grades
+from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import Reason
 from cluster.teaching.exercise_server.service.rules import adjust_rules, check_times, extends_deadline
-from cluster.teaching.exercise_server.service.standings import read_standing
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, Teacher, refuse_archived
+from cluster.teaching.exercise_server.service.standings import Standing
+from cluster.teaching.exercise_server.service.teachers import Scope, TeacherCall
 from cluster.teaching.exercise_server.store import exercises, lti
-from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
 
-def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked) -> None:
+def adjust_student(scope: Scope, standing: Standing, asked: AdjustmentsAsked) -> None:
     """Store the changes, and record the grade.
 
     Raises:
         HttpProblem: 409, the course is archived, or an `expected` value has changed; 413, the quota is full;
             422, a value is invalid.
     """
-    standing = read_standing(scope.engine.execute, scope.exercise, student)
+    student = standing.student
     refuse_archived(standing.course)
     changes = _list_values(asked)
     if asked.expected is not UNSET:
@@ -48,10 +47,10 @@ def adjust_student(scope: Scope, student: StudentRecord, asked: AdjustmentsAsked
     if asked.deadline:
         check_times(adjust_rules(standing.class_rules, changed.adjustments))
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
-    scope.record_grades(_explain(student.adjustments, asked, scope.teacher), student)
+        raise QuotaFull
+    scope.record_grades(_explain(student.adjustments, asked, scope.call), student.id)
     if asked.points is not UNSET:
-        lti.confirm(scope.engine.execute, student.id)
+        lti.confirm(scope.execute, student.id)
 
 
 def mark_extensions(execute: Execute, grades: Grades) -> None:
@@ -82,7 +81,7 @@ def _check_unchanged(stored: Adjustments, expected: dict[str, Any], changes: dic
         if (current := getattr(stored, name)) not in (value, changes.get(name, value))
     ]
     if conflicts:
-        raise HttpProblem(HTTPStatus.CONFLICT, f"someone else has meanwhile saved {'; '.join(conflicts)}")
+        raise Conflict(f"someone else has meanwhile saved {'; '.join(conflicts)}")
 
 
 def _format_value(value: datetime | float | str | None) -> str:
@@ -93,11 +92,11 @@ def _format_value(value: datetime | float | str | None) -> str:
     return f'"{value}"' if value else "none"
 
 
-def _explain(stored: Adjustments, asked: AdjustmentsAsked, teacher: Teacher) -> Reason:
-    author = teacher.name_author(asked.author or "")
+def _explain(stored: Adjustments, asked: AdjustmentsAsked, call: TeacherCall) -> Reason:
+    author = call.name_author(asked.author or "")
     if asked.points is not UNSET and asked.points is not None:
         return Reason("manual", f"{author} set the points")
     if asked.points is None and stored.points is not None:
         return Reason("manual", f"{author} removed the manual points")
-    by_author = f" by {author}" if teacher.name or asked.author else ""
+    by_author = f" by {author}" if call.name or asked.author else ""
     return Reason("own_rules", f"the deadline was changed for this student{by_author}")

@@ -43,22 +43,25 @@ def read_twins(
 
 def count_adoptable(execute: Execute, course: CourseRecord) -> int:
     """Return the number of students that `adopt` would find by itself."""
-    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
-    by_exercise: dict[str, list[StudentRecord]] = {}
-    for student in exercises.list_of_course(execute, offered, exercises.NO_COURSE):
-        by_exercise.setdefault(student.exercise, []).append(student)
+    by_exercise = _list_outside(execute, course)
     for student in exercises.list_of_course(execute, list(by_exercise), course.key):
         by_exercise[student.exercise].append(student)
-    adoptable: set[str] = set()
-    for students in by_exercise.values():
-        adoptable.update(twins.member.external for twins in find_twins(students, course.id))
-    return len(adoptable)
+    return len(
+        {twins.member.external for each in by_exercise.values() for twins in find_twins(each, course.id)}
+    )
+
+
+def _list_outside(execute: Execute, course: CourseRecord) -> dict[str, list[StudentRecord]]:
+    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
+    by_exercise: dict[str, list[StudentRecord]] = {}
+    for student in exercises.list_of_course(execute, offered, NO_COURSE):
+        by_exercise.setdefault(student.exercise, []).append(student)
+    return by_exercise
 
 
 def find_extent(execute: Execute, course: CourseRecord) -> Extent:
     """Return the rows that `adopt` needs."""
-    offered = [offering.exercise for offering in courses.list_of_course(execute, course)]
-    shared = {student.exercise for student in exercises.list_of_course(execute, offered, NO_COURSE)}
+    shared = _list_outside(execute, course)
     students = [Selection(exercise, key) for exercise in shared for key in (NO_COURSE, course.key)]
     return Extent(course.tenant, students, members_of=course.id)
 

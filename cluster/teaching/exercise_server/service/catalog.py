@@ -17,12 +17,20 @@ from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
+from cluster.teaching.exercise_server.service.sessions import Session
 from cluster.teaching.exercise_server.store import exercises
+from cluster.teaching.exercise_server.store.exercises import VersionRecord
 from cluster.teaching.scoring.model.doubts import Doubt, Notice, list_doubts, list_notes
 from cluster.teaching.scoring.model.settings import LANGUAGE_TAG, Points
 from cluster.teaching.scoring.published.grader import Grader
 from cluster.teaching.scoring.published.trial import Trial
-from cluster.teaching.scoring.published.version import STATEMENT_MAX, Version, decode_version, measure_version
+from cluster.teaching.scoring.published.version import (
+    STATEMENT_MAX,
+    Version,
+    decode_version,
+    describe_task,
+    measure_version,
+)
 from cluster.teaching.scoring.statement.attachments import Attachment
 from cluster.teaching.scoring.statement.renderer import render_statement
 
@@ -36,7 +44,7 @@ _UNSEALED = "Students see verdicts that `@GradedTest` withholds: publish again t
 class LoadedVersion:
     """A version, with its statement as HTML. `size` is its memory, `weight` that of work on it.
 
-    `attachments` are the contents of the statement's files, by their ids.
+    `attachments` are the contents of the statement's files, by their ids. `summary` has the number 1.
     """
 
     version: Version
@@ -45,18 +53,15 @@ class LoadedVersion:
     statement: str
     attachments: Mapping[str, bytes]
     files: tuple[PublicFile, ...]
-    points_max: float
-    is_protected: bool
+    summary: VersionRecord
     size: int
     weight: int
-    manual: dict[str, float]
-    seal: str
 
     @property
     def notices(self) -> tuple[Notice, ...]:
         """The notes and the open doubts that decoding has found; `publish` stores none."""
         rubric = self.version.rubric
-        unsealed = [_UNSEALED] if rubric.seal and not self.seal else []
+        unsealed = [_UNSEALED] if rubric.seal and not self.summary.seal else []
         return (
             *unsealed,
             *list_notes(rubric.warnings),
@@ -90,12 +95,19 @@ def load_version(content: bytes, cpu_max_s: float) -> LoadedVersion:
         attachments = {path: Attachment.of(each) for path, each in version.attachments}
         statement = render_statement(version.statement[:STATEMENT_MAX], attachments).html
         contents = {each.id: each.content for each in attachments.values()}
-        scoring = max(0.0, min(float(version.total), 1e12)), version.rubric.policy.is_protected
-        builders = Grader(version, cpu_max_s), Trial(version)
         manual = msgspec.convert(assignment.settings.manual, dict[str, Points])
-        seal = version.seal and version.rubric.seal
+        summary = VersionRecord(
+            number=1,
+            title=describe_task(version).title,
+            points_max=max(0.0, min(float(version.total), 1e12)),
+            protected=version.rubric.policy.is_protected,
+            manual=manual,
+            seal=(version.seal and version.rubric.seal) or "",
+            is_weighted=bool(manual and assignment.settings.out_of),
+        )
+        grader = Grader(version, cpu_max_s)
         return LoadedVersion(
-            version, *builders, statement, contents, files, *scoring, size, weight, manual, seal or ""
+            version, grader, Trial(version), statement, contents, files, summary, size, weight
         )
     except ConfigError:
         raise
@@ -135,6 +147,10 @@ class Catalog:
         self._loaded.move_to_end(key)
         return self._loaded[key]
 
+    async def open(self, session: Session) -> LoadedVersion:
+        """Return a student's version; see `get`."""
+        return await self.get(session.exercise.id, session.version.number)
+
     async def review(self, exercise: Exercise) -> Exercise:
         """Add the doubts and notes of the versions in use. A list of exercises evicts none from the cache."""
         numbers = {exercise.version, exercise.default_version}
@@ -160,7 +176,6 @@ class Catalog:
             self._loaded.popitem(last=False)
 
     def forget(self, exercise: str) -> None:
-        """Drop a deleted exercise."""
         self._notices.pop(exercise, None)
         for key in [key for key in self._loaded if key[0] == exercise]:
             del self._loaded[key]

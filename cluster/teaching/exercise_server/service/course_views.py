@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from datetime import UTC, datetime
 from typing import NamedTuple
 
 import attrs
 from msgspec import UNSET
 
 from cluster.api.gradebook import CourseView, OwnExercise
+from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Credential, Sign
 from cluster.teaching.exercise_server.service.disclosure import disclose_grade
 from cluster.teaching.exercise_server.service.rules import count_left, explain_refusal
+from cluster.teaching.exercise_server.service.sessions import REFUSED
 from cluster.teaching.exercise_server.service.standings import read_own_standings
 from cluster.teaching.exercise_server.store import courses, drafts, exercises
 from cluster.teaching.exercise_server.store.courses import CourseRecord
@@ -35,16 +36,16 @@ class CourseViewBatch:
     has_tenant: Callable[[str], bool]
     sign: Sign
 
-    def __call__(self, store: JobStore, requests: Sequence[ViewRequest]) -> list[CourseView | None]:
-        """Return None for a link that was revoked, or whose course was deleted."""
+    def __call__(self, store: JobStore, requests: Sequence[ViewRequest]) -> list[object]:
+        """Return `REFUSED` for a link that was revoked, or whose course was deleted."""
         execute = store.engine.execute
         course = courses.find(execute, self.course)
         if course is None or not self.has_tenant(course.tenant):
-            return [None] * len(requests)
+            return [REFUSED] * len(requests)
         credentials = [request.credential for request in requests]
         members = courses.find_members(execute, course.id, [credential.member for credential in credentials])
         now = store.engine.now(max(request.now for request in requests))
-        time = datetime.fromtimestamp(round(now, 3), UTC)
+        time = convert_unix_time(now)
         own = self._list_exercises(execute, course, [member.external for member in members], now)
         views = {}
         for member in members:
@@ -52,7 +53,7 @@ class CourseViewBatch:
                 name = member.name or member.external
                 view = CourseView(course.id, course.name, name, tuple(own[member.external]), time)
                 views[member.id, member.generation] = view
-        return [views.get((credential.member, credential.generation)) for credential in credentials]
+        return [views.get((credential.member, credential.generation), REFUSED) for credential in credentials]
 
     def _list_exercises(
         self, execute: Execute, course: CourseRecord, externals: list[str], now: float

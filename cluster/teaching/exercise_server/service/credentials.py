@@ -1,6 +1,7 @@
 """The credentials of links. They are signed, so that a forged one is refused before the store is read.
 
-Each kind signs another word with its fields, so that none passes for another.
+Each kind signs another word with its fields, so that none passes for another. `verify` returns what a text
+grants, even if it has expired or is used up, and None unless the key has signed it.
 """
 
 from __future__ import annotations
@@ -46,12 +47,10 @@ class Credential:
     expires: int = 0
 
     def sign(self, key: bytes) -> str:
-        """Return the text that a student holds."""
         return _sign(key, "student", f"{self.exercise}.{self.student}.{self.generation}.{self.expires}")
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> Credential | None:
-        """Return what a text grants, even if it has expired; None unless this key signed it."""
         if (found := _STUDENT_FORM.fullmatch(text)) is None:
             return None
         credential = cls(found[1], *map(int, found.groups()[1:]))
@@ -67,12 +66,10 @@ class CourseCredential:
     generation: int
 
     def sign(self, key: bytes) -> str:
-        """Return the text that a student holds."""
         return _sign(key, "member", f"{self.course}.{self.member}.{self.generation}.0")
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> CourseCredential | None:
-        """Return what a text grants; None unless this key signed it."""
         if (found := _STUDENT_FORM.fullmatch(text)) is None:
             return None
         credential = cls(found[1], int(found[2]), int(found[3]))
@@ -99,7 +96,6 @@ class TeacherCredential:
     invitation: str = ""
 
     def sign(self, key: bytes) -> str:
-        """Return the text that a teacher holds."""
         kind = "assistant" if self.is_assistant else "teacher"
         name = base64.urlsafe_b64encode(self.name.encode(errors="replace")).decode().rstrip("=")
         fields = self.exercise, self.course, str(self.expires), *filter(None, (name, self.invitation))
@@ -107,7 +103,6 @@ class TeacherCredential:
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> TeacherCredential | None:
-        """Return what a text grants, even if it has expired; None unless this key signed it."""
         if (found := _TEACHER_FORM.fullmatch(text)) is None or not (found[1] or found[2]):
             return None
         try:
@@ -134,12 +129,10 @@ class OfferCredential:
     expires: int
 
     def sign(self, key: bytes) -> str:
-        """Return the code that an instructor enters."""
         return _sign(key, "offer", ".".join(("offer", *self.exercises, self.nonce, str(self.expires))))
 
     @classmethod
     def verify(cls, text: str, key: bytes) -> OfferCredential | None:
-        """Return what a text grants, even if it is used or has expired; None unless this key signed it."""
         if (found := _OFFER_FORM.fullmatch(text)) is None:
             return None
         credential = cls(tuple(found[1].split(".")[:-1]), found[2], int(found[3]))

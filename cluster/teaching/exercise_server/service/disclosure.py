@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime
 from typing import TypeVar
 
@@ -54,21 +55,21 @@ class Disclosure:
         """Practice stays sealed: its link is public, so a student with an extension could use it."""
         session = self.session
         if self.standing is None:
-            if session.exercise.seal:
+            if session.version.seal:
                 return Stage.SEALED
         elif session.now < self.standing.seal.tests:
             return Stage.SEALED if session.now <= self.standing.seal.due else Stage.DUE
         is_open = is_revealed(session.rules, session.exercise.rules, session.now)
         return Stage.REVEALED if is_open else Stage.RELEASED
 
-    def complete_view(self, view: StudentView, history: tuple[GradeChange, ...]) -> StudentView:
+    def complete_view(self, view: StudentView, history: Sequence[GradeChange]) -> StudentView:
         """Add the attempts, the grade and its history to a view that has none."""
         if (standing := self.standing) is None:
             return view
         view = replace(view, attempts=tuple(map(self._summarize, standing.attempts)))
         view = disclose_grade(view, standing, self.session.now)
         if not view.sealed:
-            return replace(view, history=history)
+            return replace(view, history=tuple(history))
         time = standing.seal.grade
         return replace(view, release=datetime.fromtimestamp(time, UTC) if time < _LAST_TIME else UNSET)
 
@@ -87,7 +88,7 @@ class Disclosure:
     @property
     def has_timeouts(self) -> bool:
         """Whether a pending attempt reports a timeout, which may be that of a sealed test."""
-        return not self.session.exercise.seal
+        return not self.session.version.seal
 
     def _summarize(self, attempt: SummaryT) -> SummaryT:
         """An attempt without `points_max` is pending, or has not reached any test."""

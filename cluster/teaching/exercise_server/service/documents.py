@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
-from http import HTTPStatus
+from functools import partial
 from typing import Literal, NamedTuple
 
 import attrs
@@ -12,13 +12,22 @@ import msgspec
 from msgspec import UNSET
 
 from cluster.api.doubts import Doubt
-from cluster.api.exercises import Attempt, AttemptTimeout, Exercise, ExerciseCourse, Student, SubmittedFiles
+from cluster.api.exercises import (
+    Attempt,
+    AttemptTimeout,
+    Exercise,
+    ExerciseCourse,
+    Rules,
+    Student,
+    SubmittedFiles,
+)
 from cluster.api.gradebook import Course, CourseExercise
 from cluster.api.schema_errors import quoted
-from cluster.gateway.parsing.run_request import decode_json, json_of
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.parsing.run_request import decode_json
+from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.credentials import Credential, Sign
+from cluster.teaching.exercise_server.service.problems import NotFound
 from cluster.teaching.exercise_server.service.rules import count_left, list_overrides
 from cluster.teaching.exercise_server.service.standings import (
     Cohort,
@@ -37,36 +46,17 @@ from cluster.teaching.exercise_server.store.attempts import (
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.lti import Delivery
+from cluster.teaching.scoring.gradebook.grades import is_late
 from cluster.teaching.scoring.published.grader import is_submittable
 
 
-class Counts(NamedTuple):
-    """The numbers of an `Exercise`, or of one of its courses."""
-
-    students: int
-    attempts: int
-    outdated: int
-
-
-class Totals(NamedTuple):
-    """The numbers of each cohort of an exercise, the version that describes it, and the missing grades."""
-
-    version: VersionRecord
-    cohorts: Sequence[tuple[Cohort, Counts]]
-    overall: Counts
-    in_doubt: int
-    unmarked: int
-
-
-def parse_submission(
-    body: bytes, content_type: str | None, encoding: str | None
-) -> tuple[SubmittedFiles, bytes]:
+def parse_submission(read_json: Callable[[], bytes]) -> tuple[SubmittedFiles, bytes]:
     """Return a submission, and its stored form.
 
     Raises:
         HttpProblem: it is invalid.
     """
-    submitted = decode_json(json_of(body, content_type, encoding), SubmittedFiles)
+    submitted = decode_json(read_json(), SubmittedFiles)
     if not submitted.files and not submitted.files_base64:
         raise invalid("$.files", "there is no file")
     for name in (*submitted.files, *submitted.files_base64):
@@ -84,90 +74,72 @@ def parse_number(text: str) -> int:
         HttpProblem: 404, it is none.
     """
     if not (text.isascii() and text.isdigit() and len(text) < 16):
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
+        raise NotFound("there is no such student or attempt")
     return int(text)
 
 
-def decode_attempt(stored: StoredAttempt, *, late: bool) -> tuple[Attempt, StoredResults | None]:
+def decode_attempt(stored: StoredAttempt, rules: Rules) -> tuple[Attempt, StoredResults | None]:
     """Return an attempt with its files, and apart from it its results, which a pending one lacks."""
     results = msgspec.msgpack.decode(stored.results, type=StoredResults) if stored.results else None
-    fields = msgspec.structs.asdict(stored.summary) | {"late": late}
+    fields = msgspec.structs.asdict(stored.summary) | {"late": is_late(stored.summary, rules)}
     if stored.timeout_location is not None:
         fields["timeout"] = AttemptTimeout(stored.timeout_location)
     return Attempt(**fields, submission=decode_files(stored.files)), results
 
 
-def read_totals(execute: Execute, record: ExerciseRecord, offering: Offering | None = None) -> Totals:
-    """Count the students and attempts of an exercise, or those of one of its courses."""
-    if offering:
-        cohort = Cohort.resolve(record, offering)
-        counts = _count(execute, cohort.selection, cohort.version)
-        own = counts._replace(outdated=_count_outdated([(cohort, counts)]))
-        return Totals(
-            cohort.version, [(cohort, counts)], own, *_count_missing(execute, cohort.selection, [cohort])
-        )
-    cohorts = [
-        (each, _count(execute, each.selection, each.version))
-        for each in read_cohorts(execute, record).values()
-    ]
-    # A stale student's course may not be registered yet, so the cohorts may lack some.
-    overall = _count(execute, Selection(record.id), record.newest)
-    overall = overall._replace(outdated=_count_outdated(cohorts))
-    return Totals(
-        record.newest,
-        cohorts,
-        overall,
-        *_count_missing(execute, Selection(record.id), [each for each, _counts in cohorts]),
-    )
-
-
-def _count_missing(execute: Execute, selection: Selection, cohorts: Sequence[Cohort]) -> tuple[int, int]:
-    listed = attrs.evolve(selection, without_dropped=True)
-    has_parts = any(each.version.manual for each in cohorts)
-    return attempts.count_withheld(execute, listed), has_parts and attempts.count_unmarked(execute, listed)
-
-
-def _count(execute: Execute, selection: Selection, version: VersionRecord) -> Counts:
-    total, outdated = attempts.count(execute, selection, version.number)
-    return Counts(exercises.count_students(execute, selection), total, outdated)
-
-
-def _count_outdated(cohorts: Sequence[tuple[Cohort, Counts]]) -> int:
-    return sum(counts.outdated for cohort, counts in cohorts if not cohort.is_archived)
-
-
 def describe_exercise(
-    record: ExerciseRecord, totals: Totals, sign: Sign | None, public_url: str = ""
+    engine: Engine, record: ExerciseRecord, sign: Sign | None, offering: Offering | None = None
 ) -> Exercise:
-    """Return an exercise; without `sign`, it has no credential."""
+    """Return an exercise with its numbers, or with one course's. Without `sign`, it has no credential."""
+    execute = engine.execute
+    cohorts = [Cohort.resolve(record, offering)] if offering else [*read_cohorts(execute, record).values()]
+    counts = [_count(execute, each.selection, each.version) for each in cohorts]
+    version = cohorts[0].version if offering else record.newest
+    selection = cohorts[0].selection if offering else Selection(record.id)
+    # A stale student's course may not be registered yet, so the cohorts may lack some.
+    overall = counts[0] if offering else _count(execute, selection, version)
+    count_listed = partial(exercises.count_students, execute, attrs.evolve(selection, without_dropped=True))
+    has_parts = any(each.version.manual for each in cohorts)
     return Exercise(
         id=record.id,
         name=record.name,
-        title=totals.version.title,
-        version=totals.version.number,
-        points_max=totals.version.points_max,
-        protected=totals.version.protected,
+        title=version.title,
+        version=version.number,
+        points_max=version.points_max,
+        protected=version.protected,
         rules=record.rules,
-        students=totals.overall.students,
-        attempts=totals.overall.attempts,
+        students=overall.students,
+        attempts=overall.attempts,
         practice_credential=sign(Credential(record.id)) if sign and record.rules.practice else UNSET,
         id_column=record.id_column,
-        outdated=totals.overall.outdated,
+        outdated=sum(own.outdated for each, own in zip(cohorts, counts, strict=True) if not each.is_archived),
         courses=tuple(
-            _describe_offering(cohort.offering, cohort, counts)
-            for cohort, counts in totals.cohorts
-            if cohort.offering
+            _describe_offering(each.offering, each, own)
+            for each, own in zip(cohorts, counts, strict=True)
+            if each.offering
         ),
         default_version=resolve_version(record, None).number,
-        public_url=public_url.rstrip("/") or UNSET,
-        in_doubt=totals.in_doubt or UNSET,
-        manual=totals.version.manual or UNSET,
-        needs_release=totals.version.needs_release or UNSET,
-        unmarked=totals.unmarked or UNSET,
+        public_url=engine.settings.public_url.rstrip("/") or UNSET,
+        in_doubt=count_listed(attempts.IS_WITHHELD) or UNSET,
+        manual=version.manual or UNSET,
+        needs_release=version.needs_release or UNSET,
+        unmarked=(has_parts and count_listed(attempts.IS_UNMARKED)) or UNSET,
     )
 
 
-def _describe_offering(offering: Offering, cohort: Cohort, counts: Counts) -> ExerciseCourse:
+class _Counts(NamedTuple):
+    students: int
+    attempts: int
+    outdated: int
+
+
+def _count(execute: Execute, selection: Selection, version: VersionRecord) -> _Counts:
+    return _Counts(
+        exercises.count_students(execute, selection), *attempts.count(execute, selection, version.number)
+    )
+
+
+def _describe_offering(offering: Offering, cohort: Cohort, counts: _Counts) -> ExerciseCourse:
     return ExerciseCourse(
         id=offering.course.id,
         name=offering.course.name,
@@ -178,11 +150,9 @@ def _describe_offering(offering: Offering, cohort: Cohort, counts: Counts) -> Ex
         title=cohort.version.title,
         points_max=cohort.version.points_max,
         archived=cohort.is_archived,
-        students=counts.students,
-        attempts=counts.attempts,
-        outdated=counts.outdated,
         manual=cohort.version.manual or UNSET,
         needs_release=cohort.version.needs_release or UNSET,
+        **counts._asdict(),
     )
 
 

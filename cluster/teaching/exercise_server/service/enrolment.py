@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Container, Iterable, Mapping, Sequence
-from http import HTTPStatus
 from typing import NamedTuple, NoReturn
 
 from cluster.api.exercises import Enrolments
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import Unconfirmed
 from cluster.gateway.problems import HttpProblem, invalid
+from cluster.teaching.exercise_server.service.problems import Conflict
 from cluster.teaching.exercise_server.store.courses import MemberRecord
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
 from cluster.teaching.scoring.gradebook.student_identity import (
@@ -58,17 +58,16 @@ def refuse_known(asked: Enrolments, known: Sequence[MemberRecord], outside: Iter
     outside_ids = {fold_id(each) for each in outside}
     for each in asked.students:
         if each.number:
-            text = "a teacher's link can't change a known student: that needs a token"
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
+            raise Conflict("a teacher's link can't change a known student: that needs a token")
         if fold_id(each.id) in ids:
             text = f"the course has a student with the ID {quoted(each.id)} already, perhaps a dropped one"
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
+            raise Conflict(text)
         if fold_id(each.id) in outside_ids:
             text = (
                 f"the ID {quoted(each.id)} has a separate link for an exercise of the course: "
                 "enrol this student with `javacluster courses links`, which needs a token"
             )
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
+            raise Conflict(text)
 
 
 def identify_students(
@@ -108,7 +107,7 @@ def _refuse(change: Change, record: _Record) -> NoReturn:
     remedy = _SAME_OR_OTHER_ID if change.entry.has_id(record.external) else _SAME_OR_NEW
     detail = f"{change}: {_READMIT if change.is_return else remedy.format(number=record.id)}"
     unconfirmed = Unconfirmed(change.question, record.id, change.is_return)
-    raise HttpProblem(HTTPStatus.CONFLICT, detail, unconfirmed=unconfirmed)
+    raise Conflict(detail, unconfirmed=unconfirmed)
 
 
 def _match_numbers(
@@ -158,7 +157,7 @@ def _match_others(
     try:
         matches = reconcile(entries, names, require_confirmed, dropped)
     except IdInUse as error:
-        raise HttpProblem(HTTPStatus.CONFLICT, str(error)) from error
+        raise Conflict(str(error)) from error
     return {others[at][0]: free[known_id] for at, known_id in matches.items()}
 
 
@@ -174,5 +173,4 @@ def _check_ids(asked: Enrolments, known: Sequence[_Record], matches: Mapping[int
 
 
 def _describe_taken(identifier: str) -> HttpProblem:
-    text = f"another student has the ID {quoted(identifier)}, in any letter case: use another ID"
-    return HttpProblem(HTTPStatus.CONFLICT, text)
+    return Conflict(f"another student has the ID {quoted(identifier)}, in any letter case: use another ID")

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
-from datetime import UTC, datetime
-from http import HTTPStatus
 
 import attrs
 import msgspec
@@ -14,34 +12,39 @@ from msgspec import UNSET
 from cluster.api.exercises import LineComment, Marks, SubmittedFiles
 from cluster.api.gradebook import LINE_COMMENTS_MAX, CommentList, MarksAsked
 from cluster.api.schema_errors import quoted
-from cluster.api.times import format_time
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.api.times import convert_unix_time, format_time
+from cluster.gateway.problems import invalid
+from cluster.teaching.exercise_server.service.problems import (
+    Conflict,
+    NotFound,
+    QuotaFull,
+    TooLarge,
+    refuse_archived,
+)
 from cluster.teaching.exercise_server.service.recorder import Reason
-from cluster.teaching.exercise_server.service.standings import read_standing
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, Scope, refuse_archived
+from cluster.teaching.exercise_server.service.standings import Standing
+from cluster.teaching.exercise_server.service.teachers import Scope
 from cluster.teaching.exercise_server.store import attempts, exercises, lti
-from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
 MARKS_BYTES_MAX = 256 * 1024
 """Bytes of one student's marks, which each request of that student reads."""
 
 
-def save_marks(scope: Scope, student: StudentRecord, number: int, asked: MarksAsked) -> Marks:
+def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked) -> Marks:
     """Store the changes, and record the grade. A request that changes nothing, such as a retry, succeeds.
 
     Raises:
         HttpProblem: 404, there is no such attempt; 409, the course is archived, the attempt is pending, or
             someone else has saved marks; 413, a limit is exceeded; 422, a value is invalid.
     """
-    engine = scope.engine
-    standing = read_standing(engine.execute, scope.exercise, student)
+    student = standing.student
     refuse_archived(standing.course)
-    if (stored := attempts.read(engine.execute, student.id, number)) is None:
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student or attempt")
+    if (stored := attempts.read(scope.execute, student.id, number)) is None:
+        raise NotFound("there is no such student or attempt")
     if stored.summary.status == "pending":
-        raise HttpProblem(HTTPStatus.CONFLICT, "this attempt is still being graded: mark it afterwards")
-    author = scope.teacher.name_author(asked.author or "")
-    time = datetime.fromtimestamp(round(scope.now, 3), UTC)
+        raise Conflict("this attempt is still being graded: mark it afterwards")
+    author = scope.call.name_author(asked.author or "")
+    time = convert_unix_time(scope.now)
     earlier = standing.find_marks(number) or Marks({}, {}, (), 0, author, time)
     parts = standing.version.manual
     points = _change_points(earlier, asked, parts)
@@ -50,8 +53,7 @@ def save_marks(scope: Scope, student: StudentRecord, number: int, asked: MarksAs
         return earlier
     if asked.revision != earlier.revision:
         text = f"{earlier.author} has saved marks at {format_time(earlier.time)}: read them before you save"
-        raise HttpProblem(
-            HTTPStatus.CONFLICT,
+        raise Conflict(
             text if earlier.revision else "this attempt has no marks yet: send revision 0",
         )
     marks = Marks(
@@ -59,22 +61,21 @@ def save_marks(scope: Scope, student: StudentRecord, number: int, asked: MarksAs
     )
     changed = attrs.evolve(student, marks={**student.marks, number: marks})
     if len(msgspec.json.encode(changed.marks)) > MARKS_BYTES_MAX:
-        text = f"the comments for one student may have {MARKS_BYTES_MAX} bytes: remove some"
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
-    engine.lock_out_last_release()  # it would delete the marks with its next change for this student
-    if not exercises.set_adjustments(engine, scope.exercise.tenant, changed):
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+        raise TooLarge(f"the comments for one student may have {MARKS_BYTES_MAX} bytes: remove some")
+    scope.engine.lock_out_last_release()  # it would delete the marks with its next change for this student
+    if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
+        raise QuotaFull
     marked = ", ".join(name for name in parts if points.get(name) != earlier.points.get(name))
     description = f"{author} marked attempt {number}" + (marked and f": {marked}")
-    scope.record_grades(Reason("manual", description, is_always_kept=bool(marked)), student)
+    scope.record_grades(Reason("manual", description, is_always_kept=bool(marked)), student.id)
     if marked:
-        lti.confirm(engine.execute, student.id)
+        lti.confirm(scope.execute, student.id)
     return marks
 
 
 def list_comments(scope: Scope) -> CommentList:
     """Return the comments on the attempts of the scope's students."""
-    students = exercises.select_students(scope.engine.execute, scope.listed)
+    students = exercises.select_students(scope.execute, scope.listed)
     texts = Counter(
         each.text for student in students for marks in student.marks.values() for each in marks.comments
     )

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import UTC, datetime
+from typing import TypeVar
 
 import attrs
 import msgspec
@@ -17,10 +18,10 @@ from cluster.api.times import format_time
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
-from cluster.teaching.exercise_server.service.documents import describe_exercise, read_totals
+from cluster.teaching.exercise_server.service.documents import describe_exercise
 from cluster.teaching.exercise_server.service.rules import adjust_rules
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
-from cluster.teaching.exercise_server.service.teachers import Scope
+from cluster.teaching.exercise_server.service.teachers import Scope, Transaction
 from cluster.teaching.exercise_server.service.twins import find_twins
 from cluster.teaching.exercise_server.store import exercises, standings
 from cluster.teaching.exercise_server.store.exercises import (
@@ -38,16 +39,18 @@ from cluster.teaching.scoring.gradebook.change_warnings import (
 )
 from cluster.teaching.scoring.gradebook.grades import compare_grades, scale_points
 
+TransactionT = TypeVar("TransactionT", bound=Transaction)
+
 
 @contextmanager
-def open_change(engine: Engine, extent: Extent, *, is_dry_run: bool) -> Iterator[Engine]:
-    """Yield the engine for a change. A dry run only reads from the store; a refusal changes nothing."""
-    if is_dry_run:
-        with open_copy(engine, extent) as copy:
-            yield copy
+def open_change(transaction: TransactionT, extent: Extent) -> Iterator[TransactionT]:
+    """Yield the transaction for a change. A dry run only reads from the store; a refusal changes nothing."""
+    if transaction.call.is_dry_run:
+        with open_copy(transaction.engine, extent) as copy:
+            yield attrs.evolve(transaction, engine=copy)
     else:
-        with savepoint(engine.execute):
-            yield engine
+        with savepoint(transaction.execute):
+            yield transaction
 
 
 @contextmanager
@@ -57,14 +60,9 @@ def savepoint(execute: Execute) -> Iterator[None]:
     try:
         yield
     except HttpProblem:
-        _release(execute, is_kept=False)
-        raise
-    _release(execute, is_kept=True)
-
-
-def _release(execute: Execute, *, is_kept: bool) -> None:
-    if not is_kept:
         execute("ROLLBACK TO SAVEPOINT change", ())
+        execute("RELEASE SAVEPOINT change", ())
+        raise
     execute("RELEASE SAVEPOINT change", ())
 
 
@@ -131,37 +129,36 @@ class Snapshot:
     grades: Grades
 
     @classmethod
-    def read(cls, execute: Execute, record: ExerciseRecord) -> Snapshot:
-        described = describe_exercise(record, read_totals(execute, record), None)
-        return cls(described, Grades.read(execute, record, Selection(record.id)))
+    def read(cls, engine: Engine, record: ExerciseRecord) -> Snapshot:
+        return cls(
+            describe_exercise(engine, record, None), Grades.read(engine.execute, record, Selection(record.id))
+        )
 
 
-def add_preview(
-    response: Exercise, before: Snapshot | None, scope: Scope, course: str, rules: Collection[str]
-) -> Exercise:
+def describe_change(scope: Scope, before: Snapshot | None, course: str, rules: Collection[str]) -> Exercise:
     """Return the response to a change with its preview.
 
     Args:
-        before: None if the exercise is new.
         scope: with the changed exercise.
+        before: None if the exercise is new.
         course, rules: see `ExerciseChange`.
 
     Raises:
         HttpProblem: 422, the change has a release, but nothing is sealed.
     """
-    after = Snapshot.read(scope.engine.execute, scope.exercise)
+    after = Snapshot.read(scope.engine, scope.exercise)
     cohorts = [
         each for each in after.grades.cohorts.values() if course in {"", each.course and each.course.id}
     ]
     if "release" in rules and not any(each.version.needs_release for each in cohorts):
         text = "this exercise shows its results at once: publish it with `sealed: true` in assignment.yml"
         raise invalid("$.release", text)
-    link = scope.teacher.link
+    link = scope.call.link
     described = _hide_other_courses(after.exercise, course) if link and link.course else after.exercise
     now = datetime.fromtimestamp(scope.now, UTC)
     change = ExerciseChange(before.exercise if before else None, described, course, rules, now)
     return msgspec.structs.replace(
-        response,
+        scope.describe(),
         warnings=(
             *list_change_warnings(change),
             *_check_own_rules(after.grades, course, rules),

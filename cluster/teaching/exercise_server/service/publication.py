@@ -15,15 +15,15 @@ A cohort keeps a version by pinning it. Without a pin, it has the newest.
 from __future__ import annotations
 
 from collections.abc import Collection
-from http import HTTPStatus
 
 import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import STUDENTS_MAX, Publication, Rules, RulesAsked
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.api.exercises import Publication, Rules, RulesAsked
+from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.problems import QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
 from cluster.teaching.exercise_server.service.rules import (
     begin_own_rules,
@@ -32,7 +32,6 @@ from cluster.teaching.exercise_server.service.rules import (
     list_overrides,
 )
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL, refuse_archived
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
@@ -79,23 +78,22 @@ def store_publication(
         exercise.rules, own_rules, asked.rules, is_for_one_course=is_for_one_course
     )
     if course and not offering and not courses.can_offer(engine, course, exercise.id):
-        text = f"an exercise may have {STUDENTS_MAX} students, or {QUOTA_FULL}"
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        raise QuotaFull("an exercise")
 
     # The pins come first, because `add_version` deletes the versions that nobody has pinned.
     for cohort in read_cohorts(execute, earlier).values() if earlier else ():
         keeps_version = cohort.is_archived or (is_for_one_course and _is_bystander(execute, cohort, course))
         _pin(execute, cohort, cohort.version if keeps_version else None)
         if not keeps_version and cohort.version.number in new.same_tests:  # its attempts need no regrade
-            attempts.carry_over(execute, cohort.selection, cohort.version.number, exercise.version)
+            attempts.carry_over(execute, cohort.selection, cohort.version.number, exercise.newest.number)
     if not exercises.add_version(engine, attrs.evolve(exercise, rules=rules), new.content):
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+        raise QuotaFull
 
     if asked.course and course is None:
         course = courses.add(execute, exercise.tenant, asked.course)
     if course:
         offering = offering or courses.offer(execute, course, exercise.id)
-        courses.set_own_rules(execute, attrs.evolve(offering, own_rules=own_rules))
+        courses.set_own_rules(execute, offering, own_rules)
     stored = exercises.find(execute, exercise.id) or exercise  # with its new rules and pin
     record_grades(execute, stored, Selection(stored.id), RULES_CHANGED, now)
     return stored, course
@@ -105,7 +103,9 @@ def _number_version(earlier: ExerciseRecord | None, first: ExerciseRecord) -> Ex
     """Return the exercise with the new version. An existing one keeps its id and its rules."""
     if earlier is None:
         return first
-    return earlier.with_version(msgspec.structs.replace(first.newest, number=earlier.version + 1))
+    return attrs.evolve(
+        earlier, newest=msgspec.structs.replace(first.newest, number=earlier.newest.number + 1)
+    )
 
 
 def _divide_rules(

@@ -68,14 +68,6 @@ ATTEMPT_WAITS = (Wait("attempts", "due", _LONGEST_S), Wait("regrades", "due", _L
 
 
 @attrs.frozen
-class _Finished:
-    """A result to store, at the gateway's Unix time."""
-
-    graded: GradedAttempt
-    now: float
-
-
-@attrs.frozen
 class _Room:
     """A window's state for the store's thread, in the terms of `attempts.choose_due`."""
 
@@ -228,8 +220,7 @@ class AttemptQueue:
 
         encoded = msgspec.msgpack.encode(graded.results)
         result = GradedAttempt(attempt, graded.results.public, encoded, graded.is_free, graded.doubt)
-        finished = _Finished(result, self._jobs.now())
-        await self._jobs.store.do_in(Lane.EXERCISES, Batched(self._store_results, finished))
+        await self._jobs.store.do_in(Lane.EXERCISES, Batched(self._store_results, (result, self._jobs.now())))
         if not attempt.is_regrade:
             self._wake_waiters([_name_attempt(attempt.student, attempt.number)])
 
@@ -238,10 +229,9 @@ class AttemptQueue:
             for waiter in self._waiters.pop(name, ()):
                 waiter.callback(None)
 
-    def _store_results(self, store: JobStore, batch: Sequence[_Finished]) -> list[None]:
-        now = max(finished.now for finished in batch)
-        results = [finished.graded for finished in batch]
-        _finish(store.engine, results, now, self._jobs.requests.uploads_in_use)
+    def _store_results(self, store: JobStore, batch: Sequence[tuple[GradedAttempt, float]]) -> list[None]:
+        results, times = zip(*batch, strict=True)
+        _finish(store.engine, results, max(times), self._jobs.requests.uploads_in_use)
         return [None] * len(batch)
 
     async def _grade(self, attempt: ClaimedAttempt, options: SubmitOptions) -> Graded:
@@ -293,20 +283,17 @@ def _finish(
     execute = engine.execute
     regraded = regrades.finish(execute, [graded for graded in results if graded.attempt.is_regrade])
     new = attempts.finish(execute, [graded for graded in results if not graded.attempt.is_regrade])
-    stored = {(graded.attempt.id, graded.attempt.created) for graded in (*regraded, *new)}
-    for graded in results:
-        if (
-            graded.attempt.id,
-            graded.attempt.created,
-        ) not in stored:  # the student may have been erased meanwhile
-            deletions.delete_uploads(engine, graded.attempt.tenant, [graded.attempt.files], uploads_in_use)
+    stored = [graded.attempt for graded in (*regraded, *new)]
+    identities = {(attempt.id, attempt.created) for attempt in stored}
+    for attempt in (graded.attempt for graded in results):
+        if (attempt.id, attempt.created) not in identities:  # the student may have been erased meanwhile
+            deletions.delete_uploads(engine, attempt.tenant, [attempt.files], uploads_in_use)
     reasons: defaultdict[str, dict[int, Reason]] = defaultdict(dict)
-    for graded in (*regraded, *new):
-        attempt = graded.attempt
+    for attempt in stored:
         reason = Reason("attempt", f"attempt {attempt.number} was graded")
         reasons[attempt.exercise][attempt.student] = EARLIER_RELEASE if attempt.is_regrade else reason
     record_students(execute, reasons, engine.now(local))
     if new:
         engine.notify(
-            Topic.GRADED, [_name_attempt(graded.attempt.student, graded.attempt.number) for graded in new]
+            Topic.GRADED, [_name_attempt(each.attempt.student, each.attempt.number) for each in new]
         )

@@ -160,10 +160,10 @@ class _Recording:
         execute = self._execute
         regrades.apply(execute, self._exercise.id, self._replacements)
         standings.add_changes(execute, self._changes)
-        outcomes = dict.fromkeys(self._counted, standings.encode_outcomes([]))
+        outcomes = {student: list[Outcome]() for student in self._counted}
         numbers = {student: number for student, number in self._counted.items() if number is not None}
         for student, results in attempts.read_results(execute, numbers.items()):
-            outcomes[student] = standings.encode_outcomes(_list_outcomes(results.public))
+            outcomes[student] = _list_outcomes(results.public)
         standings.set_outcomes(execute, self._exercise.id, outcomes)
         standings.record(execute, self._grades)
         releases = {each.student.id: each.seal.grade for each in self._on_platforms}

@@ -24,7 +24,6 @@ def list_overrides(asked: RulesAsked) -> dict[str, Any]:
 
 
 def override_rules(rules: Rules, asked: RulesAsked) -> Rules:
-    """Return the rules with those that are set in `asked`."""
     return msgspec.structs.replace(rules, **list_overrides(asked))
 
 

@@ -126,7 +126,9 @@ class Runner:
             self._log.error("grading a submission failed with {kind}", kind=type(error).__name__)
             graded = Graded(_describe_failure(NOT_GRADED), NOT_GRADED, is_final=False, is_free=False)
         has_failed = graded.results.public.points is None and not (graded.is_free or graded.doubt)
-        return _doubt_failure(graded) if has_failed and loaded.seal and purpose is Purpose.ATTEMPT else graded
+        if has_failed and loaded.summary.seal and purpose is Purpose.ATTEMPT:
+            return _doubt_failure(graded)
+        return graded
 
     async def _take_steps(
         self,
@@ -147,7 +149,8 @@ class Runner:
             while isinstance(step := next(loop), Work):
                 with loop.catch_error():
                     loop.result = step.call()
-            return _describe(step, purpose, is_sealed=bool(loaded.seal)) if isinstance(step, Grade) else step
+            is_sealed = bool(loaded.summary.seal)
+            return _describe(step, purpose, is_sealed=is_sealed) if isinstance(step, Grade) else step
 
         step = await self._offload(weight, tenant, advance)
         while isinstance(step, Run):

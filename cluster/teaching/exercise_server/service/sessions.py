@@ -20,7 +20,7 @@ from cluster.teaching.exercise_server.service.standings import (
     read_own_cohorts,
 )
 from cluster.teaching.exercise_server.store import exercises, merges
-from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, StudentRecord
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, StudentRecord, VersionRecord
 
 AskedT = TypeVar("AskedT")
 ResultT = TypeVar("ResultT")
@@ -37,7 +37,6 @@ class Session:
     """The owner of a valid credential, as one transaction sees them.
 
     Attributes:
-        exercise: with this student's version in place of the newest.
         student: None for practice.
         now: Unix time by the store's clock, which all gateways share. A write has that of its arrival.
     """
@@ -51,6 +50,10 @@ class Session:
     def student_id(self) -> int:
         """`PRACTICE` has no rows in the store."""
         return self.student.id if self.student else PRACTICE
+
+    @property
+    def version(self) -> VersionRecord:
+        return self.cohort.version
 
     @property
     def rules(self) -> Rules:
@@ -145,7 +148,7 @@ class StudentBatch:
                 return None
             moment = request.moment
             now = engine.convert_time(moment) if self.is_writing else engine.now(moment.unix)
-            return Session(exercise.with_version(cohort.version), student, cohort, now)
+            return Session(exercise, student, cohort, now)
 
         return [open_session(request) for request in requests]
 

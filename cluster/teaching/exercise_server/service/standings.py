@@ -184,11 +184,6 @@ def read_standings(execute: Execute, exercise: ExerciseRecord, selection: Select
     ]
 
 
-def read_standing(execute: Execute, exercise: ExerciseRecord, student: StudentRecord) -> Standing:
-    """Return one student."""
-    return read_own_standings(execute, {exercise.id: exercise}, [student])[student.id]
-
-
 def read_own_standings(
     execute: Execute, records: Mapping[str, ExerciseRecord], students: Sequence[StudentRecord]
 ) -> dict[int, Standing]:
@@ -205,11 +200,10 @@ def read_own_cohorts(
         (offering.exercise, offering.course.key): offering
         for offering in courses.list_of_students(execute, students)
     }
-    found = {}
-    for student in students:
-        offering = offerings.get((student.exercise, student.course_key))
-        found[student.id] = Cohort.resolve(records[student.exercise], offering)
-    return found
+    return {
+        each.id: Cohort.resolve(records[each.exercise], offerings.get((each.exercise, each.course_key)))
+        for each in students
+    }
 
 
 def complete_standings(

@@ -81,6 +81,7 @@ _PRACTISING = "all users of practice links at your address together"
 
 INVALID = "this link is not valid, or not any more: ask your teacher for a new one"
 EXPIRED = "your session has expired: open the exercise again in your course"
+_CHALLENGE = ', error="invalid_token"'
 
 
 class Work(Protocol):
@@ -194,30 +195,17 @@ class Students:
                 await self.load_key()
         return self.authenticate(request, kind)
 
-    def authenticate_member(self, request: Request) -> CourseCredential:
-        """Return the credential of a course's link, and count the request; see `admit`."""
+    async def read_course(self, request: Request) -> CourseView:
+        """Return the page of a course's link; raises as `admit` and `read` do."""
         text = read_bearer(bearer(request.getHeader))
         if not text or (credential := CourseCredential.verify(text, self.require_key())) is None:
-            raise self._access.refusal(INVALID, ', error="invalid_token"' if text else "")
+            raise self._access.refusal(INVALID, _CHALLENGE if text else "")
         holder = f"@{credential.course}/{credential.member}"
         caller = Caller(checked=self._access.generation, address=holder, is_student=True)
         self._access.spend_own(caller, READS, *_RATES[READS])
-        return credential
-
-    async def read_course(self, credential: CourseCredential) -> CourseView:
-        """Return the page of a course's link; raises as `read` does."""
         batch = CourseViewBatch(credential.course, self._access.has_tenant, self.sign)
         work = Batched(batch, ViewRequest(credential, self._jobs.now()))
-        view: CourseView | None = await shielded(
-            self._jobs.store.do_in(Lane.STUDENTS, work).addErrback(unavailable)
-        )
-        if view is None:
-            raise self.refuse()
-        return view
-
-    def refuse(self) -> HttpProblem:
-        """Return the response to a credential that the store does not confirm."""
-        return self._access.refusal(INVALID, ', error="invalid_token"')
+        return cast(CourseView, await self._receive(self._jobs.store.do_in(Lane.STUDENTS, work)))
 
     def charge(self, request: Request, kind: str, count: int) -> None:
         """Count an authenticated request as this many more; later ones wait for that."""
@@ -233,9 +221,9 @@ class Students:
             Credential.verify(read_bearer(authorization), self.require_key()) if authorization else None
         )
         if credential is None:
-            raise self._access.refusal(INVALID, ', error="invalid_token"' if authorization else "")
+            raise self._access.refusal(INVALID, _CHALLENGE if authorization else "")
         if 0 < credential.expires < self._jobs.now():
-            raise self._access.refusal(EXPIRED, ', error="invalid_token"')
+            raise self._access.refusal(EXPIRED, _CHALLENGE)
         is_practice = credential.student == PRACTICE
         holder = address if is_practice else f"@{credential.exercise}/{credential.student}"
         caller = Caller(checked=self._access.generation, address=holder, is_student=True)
@@ -329,7 +317,7 @@ class Students:
     async def _receive(self, stored: Deferred[object]) -> object:
         result = await shielded(stored.addErrback(unavailable))
         if result is REFUSED:
-            raise self.refuse()
+            raise self._access.refusal(INVALID, _CHALLENGE)
         if isinstance(result, HttpProblem):
             raise result
         return result

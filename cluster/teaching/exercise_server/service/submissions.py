@@ -12,6 +12,7 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
 from cluster.teaching.exercise_server.service import rules
+from cluster.teaching.exercise_server.service.problems import Conflict, Forbidden, TooLarge
 from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids, read_callers
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.store import attempts, exercises
@@ -40,7 +41,7 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
     retried = attempts.find_by_keys(execute, keys)
     if retried:
         engine.require_replication()
-    sealed = [session.student_id for session, _asked in calls if session.exercise.seal]
+    sealed = [session.student_id for session, _asked in calls if session.version.seal]
     stored_bytes = attempts.measure_own(execute, list_student_ids(calls), sealed)
     space = Space(engine)
     accepted = []
@@ -50,18 +51,14 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
         standing = standings[session.student_id]  # practice is not stored
         student = standing.student
         if earlier := retried.get(student.id):
-            return (
-                earlier.number
-                if earlier.files == asked.files
-                else HttpProblem(HTTPStatus.CONFLICT, _KEY_CONFLICT)
-            )
+            return earlier.number if earlier.files == asked.files else Conflict(_KEY_CONFLICT)
         own_bytes = stored_bytes.get(student.id, 0) + len(asked.files)
         if problem := _check_limits(standing, own_bytes, session.now):
             return problem
         if not space.take(session.exercise.tenant, len(asked.files) + exercises.OVERHEAD, with_reserve=True):
-            return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, _NO_SPACE)
+            return TooLarge(_NO_SPACE)
         created = datetime.fromtimestamp(session.now, UTC)
-        attempt = AttemptSummary(len(standing.attempts) + 1, session.exercise.version, created, "pending")
+        attempt = AttemptSummary(len(standing.attempts) + 1, session.version.number, created, "pending")
         accepted.append(NewAttempt(student, attempt, asked.key, asked.files))
         return attempt.number
 
@@ -72,11 +69,11 @@ def accept_submissions(engine: Engine, calls: Sequence[Call[Submission]]) -> lis
 
 def _check_limits(standing: Standing, own_bytes: int, now: float) -> HttpProblem | None:
     if refusal := rules.explain_refusal(standing.rules, standing.attempts, now):
-        return HttpProblem(HTTPStatus.FORBIDDEN, refusal)
+        return Forbidden(refusal)
     if sum(attempt.status == "pending" for attempt in standing.attempts) >= PENDING_MAX:
         text = f"{PENDING_MAX} of your submissions wait for their results: try again later"
         return HttpProblem(HTTPStatus.TOO_MANY_REQUESTS, text, {"Retry-After": "5"})
     if own_bytes > STUDENT_BYTES_MAX:
         text = f"your submissions may have {STUDENT_BYTES_MAX // MIB} MiB together: send only your sources"
-        return HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, text)
+        return TooLarge(text)
     return None

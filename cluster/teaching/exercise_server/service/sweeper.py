@@ -31,19 +31,16 @@ class Sweeper:
         self._jobs = context.jobs
         self._timer = LoopingCall(lambda: Deferred.fromCoroutine(self._sweep()).addErrback(self._report))
         self._timer.clock = context.node.clock
-        self._is_running = False
 
     def start(self) -> None:
-        self._is_running = True
         self._timer.start(POLL_S)
 
     def stop(self) -> None:
-        self._is_running = False
         if self._timer.running:
             self._timer.stop()
 
     async def _sweep(self) -> None:
-        while self._is_running and await self._jobs.store.do_in(
+        while self._timer.running and await self._jobs.store.do_in(
             Lane.EXERCISES, partial(_sweep_batch, self._waits, self._jobs.now())
         ):
             pass

@@ -1,4 +1,4 @@
-"""Adds up the work that a change to a class concerns, for each student. Pure."""
+"""Adds up the work that a change to a class concerns, for each student."""
 
 from __future__ import annotations
 
@@ -6,11 +6,10 @@ from collections.abc import Sequence
 
 from cluster.api.class_changes import AffectedStudent
 from cluster.formatting import abbreviate, pluralize
+from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.store.courses import MemberRecord
-from cluster.teaching.exercise_server.store.exercises import StudentRecord
-from cluster.teaching.exercise_server.store.rosters import Work
-
-NO_WORK = Work(0, 0)
+from cluster.teaching.exercise_server.store.exercises import Selection, StudentRecord, select_students
+from cluster.teaching.exercise_server.store.rosters import Work, count_work
 
 
 class Tally:
@@ -25,6 +24,11 @@ class Tally:
         self._students[known.id] = AffectedStudent(
             known.id, known.name, known.attempts + work.attempts, known.drafts + work.drafts
         )
+
+    def add_selected(self, execute: Execute, selection: Selection) -> None:
+        work = count_work(execute, selection)
+        for student in select_students(execute, selection):
+            self.add(student, work[student.id])
 
     def list_students(self) -> tuple[AffectedStudent, ...]:
         return tuple(self._students.values())

@@ -2,30 +2,25 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from functools import partial
-from http import HTTPStatus
-from typing import Generic, TypeVar
+from typing import TypeVar
 
 import attrs
 
 from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
-from cluster.api.exercises import ID_DIGITS, Exercise
-from cluster.api.schemas import Asked
+from cluster.api.exercises import Exercise
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.auth.tokens import Caller, Header, bearer, show_tenant
-from cluster.gateway.jobs.jobs import shielded, unavailable
-from cluster.gateway.parsing.run_request import decode_json, json_of
+from cluster.gateway.jobs.jobs import Jobs, shielded, unavailable
 from cluster.gateway.problems import HttpProblem, problem_reply
 from cluster.gateway.routes.context import RouteContext
-from cluster.gateway.routes.query_parameters import argument
-from cluster.gateway.server.requests import body_of, caller_of, sender_of
-from cluster.gateway.store.engine import Engine
+from cluster.gateway.server.requests import caller_of, sender_of
+from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.service.credentials import (
@@ -34,14 +29,22 @@ from cluster.teaching.exercise_server.service.credentials import (
     TeacherCredential,
     read_bearer,
 )
-from cluster.teaching.exercise_server.service.documents import describe_exercise, read_totals
+from cluster.teaching.exercise_server.service.documents import describe_exercise
+from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades, record_stale
-from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts, resolve_version
+from cluster.teaching.exercise_server.service.standings import (
+    Cohort,
+    Standing,
+    read_cohorts,
+    read_own_standings,
+    resolve_version,
+)
 from cluster.teaching.exercise_server.service.students import Students
 from cluster.teaching.exercise_server.store import courses, exercises, invitations, standings
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import (
+    ID,
     ExerciseRecord,
     Selection,
     StudentRecord,
@@ -49,7 +52,9 @@ from cluster.teaching.exercise_server.store.exercises import (
 )
 
 T = TypeVar("T")
-AskedT = TypeVar("AskedT", bound=Asked)
+
+Prepared = tuple[list[Selection], Callable[[], T]]
+"""The students whose grades some work needs, and that work."""
 
 LINK_RATE = 20.0
 LINK_BURST = 200.0
@@ -57,11 +62,6 @@ LINK_BURST = 200.0
 LINK_BYTES_MAX = 64 * 1024
 """Bytes of a request with a link."""
 
-QUOTA_FULL = (
-    "your quota for exercises is full: delete old ones, or raise the setting `gateway.exercises_bytes`"
-)
-
-_ID = re.compile(rf"[0-9a-f]{{{ID_DIGITS}}}")
 _INVALID = "this link is not valid, or not any more: get a new one with `javacluster exercises open`"
 _ONLY_GRADES = "an assistant's link can't change the course's students or exercises, or archive it"
 _EXPIRED = (
@@ -70,16 +70,34 @@ _EXPIRED = (
 
 
 @attrs.frozen
-class Teacher:
-    """The owner of a token, or of a link. The store knows the tenant of a link."""
+class TeacherCall:
+    """A request with a valid token or link. The store knows the tenant of a link, and checks the ownership.
 
+    Attributes:
+        course: the id of the course that the query names; empty for all courses.
+        flags: the names of the query's flags that are set.
+        is_reading, is_dry_run: with either, all work gets a snapshot, and delays no student.
+    """
+
+    context: RouteContext
+    request: Request
+    sign: Sign
     tenant: str = ""
     link: TeacherCredential | None = None
+    course: str = ""
+    flags: Collection[str] = ()
+    is_reading: bool = False
+    is_dry_run: bool = False
 
     @property
     def name(self) -> str:
         """The name that a link carries; empty if there is none."""
         return self.link.name if self.link else ""
+
+    @property
+    def sign_for_token(self) -> Sign | None:
+        """None for a link, which a student's credential would outlast."""
+        return None if self.link else self.sign
 
     def name_author(self, stated: str) -> str:
         """Return the author of a change. A signed name replaces the one that the request states."""
@@ -87,25 +105,143 @@ class Teacher:
             self.name or stated or ("an assistant" if self.link and self.link.is_assistant else "the teacher")
         )
 
-    def restrict(self, sign: Sign) -> Sign | None:
-        """Return `sign` only for a token: a student's credential would outlast a link."""
-        return None if self.link else sign
+    def offload(self, size: int, work: Callable[[], T]) -> Deferred[T]:
+        return self.context.offload(self.request, size, work)
+
+    async def transact(self, work: Callable[[Transaction], T], *, is_reading: bool = False) -> T:
+        """Do work in a transaction. An `HttpProblem` rolls nothing back, so it must precede the writes."""
+        is_snapshot = is_reading or self.is_reading or self.is_dry_run
+        return await self._do_in(Lane.REPORTS if is_snapshot else Lane.EXERCISES, work)
+
+    async def on_exercise(self, exercise: str, work: Callable[[Scope], T], *, is_reading: bool = False) -> T:
+        """Do work on an exercise, or on its course that the query names; see `with_current_grades`."""
+
+        def prepare(transaction: Transaction) -> Prepared[T]:
+            scope = transaction.find_scope(exercise, self.course)
+            return [scope.selection], partial(work, scope)
+
+        return await self.with_current_grades(prepare, is_reading=is_reading)
+
+    async def on_course(
+        self, course: str, work: Callable[[CourseScope], T], *, is_reading: bool = False
+    ) -> T:
+        """Do work on a whole course. An assistant's link may only read it, and not even preview a change."""
+
+        def prepare(transaction: Transaction) -> Prepared[T]:
+            if self.link and self.link.exercise:
+                raise NotFound("there is no such course")
+            scope = CourseScope(transaction.engine, self, transaction.now, transaction.find_course(course))
+            if self.link and self.link.is_assistant and not self.is_reading:
+                raise Forbidden(_ONLY_GRADES)
+            return courses.list_selections(scope.execute, scope.course), partial(work, scope)
+
+        return await self.with_current_grades(prepare, is_reading=is_reading)
+
+    async def with_current_grades(
+        self, prepare: Callable[[Transaction], Prepared[T]], *, is_reading: bool = False
+    ) -> T:
+        """Record stale grades first, in short transactions between which students' work goes on."""
+
+        def attempt(transaction: Transaction) -> tuple[T] | Selection:
+            selections, work = prepare(transaction)
+            return standings.find_with_stale(transaction.execute, selections) or (work(),)
+
+        def record(stale: Selection, transaction: Transaction) -> None:
+            record_stale(transaction.execute, stale, transaction.now)
+
+        while isinstance(found := await self.transact(attempt, is_reading=is_reading), Selection):
+            await self._do_in(Lane.EXERCISES, partial(record, found))
+        return found[0]
+
+    async def delete(self, response: T, deletion: Deletion) -> T:
+        """Take all steps unless this is a dry run, each in its own transaction, also if the client leaves."""
+
+        async def take_steps() -> None:
+            try:
+                while not await self.transact(lambda transaction: deletion.take_step(transaction.engine)):
+                    pass
+            except Unavailable as error:
+                text = f"{error}. A part may be deleted already: repeat the request to delete the rest"
+                raise Unavailable(text, error.retry_after_s) from error
+
+        if not self.is_dry_run:
+            await shielded(Deferred.fromCoroutine(take_steps()))
+        return response
+
+    async def _do_in(self, lane: Lane, work: Callable[[Transaction], T]) -> T:
+        local = self.context.jobs.now()
+
+        def begin(engine: Engine) -> T:
+            if lane is Lane.EXERCISES:  # a repeated change may find nothing left to write
+                engine.require_replication()
+            return work(Transaction(engine, self, engine.now(local)))
+
+        return await commit_or_refuse(self.context.jobs, lane, begin)
 
 
 @attrs.frozen
-class Scope:
-    """An exercise that a teacher may manage, within one transaction.
-
-    Attributes:
-        offering: the course to which the request is limited.
-        now: Unix time by the store's clock.
-    """
+class Transaction:
+    """A teacher's view of the store. Another's id raises 404. `now` is the store's time."""
 
     engine: Engine
-    teacher: Teacher
+    call: TeacherCall
+    now: float
+
+    @property
+    def execute(self) -> Execute:
+        return self.engine.execute
+
+    def find_exercise(self, exercise: str) -> ExerciseRecord:
+        """The caller must check a link's course."""
+        link = self.call.link
+        record = exercises.find(self.execute, exercise) if ID.fullmatch(exercise) else None
+        if not record or not self._owns(record.tenant) or (link and link.exercise not in {"", exercise}):
+            raise NotFound("there is no such exercise")
+        return record
+
+    def find_named(self, name: str) -> ExerciseRecord | None:
+        return exercises.find_named(self.execute, self.call.tenant, name)
+
+    def find_course(self, course: str) -> CourseRecord:
+        """The caller must check a link's exercise."""
+        link = self.call.link
+        record = courses.find(self.execute, course) if ID.fullmatch(course) else None
+        if not record or not self._owns(record.tenant) or (link and link.course not in {"", course}):
+            raise NotFound("there is no such course")
+        return record
+
+    def find_scope(self, exercise: str, course: str = "") -> Scope:
+        """Return an exercise, limited to this course or to that of the teacher's link."""
+        record = self.find_exercise(exercise)
+        offering = None
+        if course := course or (self.call.link.course if self.call.link else ""):
+            offering = courses.find_offering(self.execute, self.find_course(course), exercise)
+            if offering is None:
+                raise NotFound("the course has no such exercise")
+        return Scope(self.engine, self.call, self.now, record, offering)
+
+    def _owns(self, tenant: str) -> bool:
+        """A link lasts only while its tenant has a token. A revoked invitation raises 401."""
+        link = self.call.link
+        access = self.call.context.access
+        if link and link.invitation and not invitations.exists(self.execute, link.invitation):
+            raise refuse_link(access)
+        return access.has_tenant(tenant) if link else tenant == self.call.tenant
+
+
+@attrs.frozen
+class CourseScope(Transaction):
+    """A course that a teacher may manage."""
+
+    course: CourseRecord
+
+
+@attrs.frozen
+class Scope(Transaction):
+    """An exercise that a teacher may manage. The request is limited to the course of `offering`."""
+
     exercise: ExerciseRecord
     offering: Offering | None
-    now: float
 
     @property
     def selection(self) -> Selection:
@@ -126,56 +262,48 @@ class Scope:
         if self.offering:
             cohorts = [Cohort.resolve(self.exercise, self.offering)]
         else:
-            cohorts = list(read_cohorts(self.engine.execute, self.exercise).values())
+            cohorts = list(read_cohorts(self.execute, self.exercise).values())
         return [each for each in cohorts if not each.is_archived]
 
     def find_student(self, number: int) -> StudentRecord:
-        """Return a student.
-
-        Raises:
-            HttpProblem: 404, there is none within the scope.
-        """
-        selection = attrs.evolve(self.selection, students=(number,))
-        for student in exercises.select_students(self.engine.execute, selection):
+        for student in exercises.select_students(
+            self.execute, attrs.evolve(self.selection, students=(number,))
+        ):
             return student
-        raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such student")
+        raise NotFound("there is no such student")
 
-    def describe(self, sign: Sign) -> Exercise:
+    def find_standing(self, number: int) -> Standing:
+        return read_own_standings(
+            self.execute, {self.exercise.id: self.exercise}, [self.find_student(number)]
+        )[number]
+
+    def describe(self) -> Exercise:
         """Return the exercise, with the numbers of the scope."""
-        totals = read_totals(self.engine.execute, self.exercise, self.offering)
-        public_url = self.engine.settings.public_url
-        return describe_exercise(self.exercise, totals, self.teacher.restrict(sign), public_url)
+        return describe_exercise(self.engine, self.exercise, self.call.sign_for_token, self.offering)
 
-    def record_grades(self, reason: Reason, student: StudentRecord | None = None) -> None:
-        """Record the grades of the scope, or of one student, after a change."""
-        selection = attrs.evolve(self.selection, students=(student.id,) if student else ())
-        record_grades(self.engine.execute, self.exercise, selection, reason, self.now)
+    def record_grades(self, reason: Reason, *students: int) -> None:
+        """Record the grades of the scope, or of some students, after a change."""
+        selection = attrs.evolve(self.selection, students=students)
+        record_grades(self.execute, self.exercise, selection, reason, self.now)
 
 
-@attrs.frozen
-class _Prepared(Generic[T]):
-    """Work that a teacher may do, and the students whose grades it needs."""
+async def commit_or_refuse(jobs: Jobs, lane: Lane, work: Callable[[Engine], T]) -> T:
+    """Do work in the store. Its `HttpProblem` is raised only after the commit."""
 
-    selections: list[Selection]
-    work: Callable[[], T]
+    def catch(store: JobStore) -> T | HttpProblem:
+        try:
+            return work(store.engine)
+        except HttpProblem as problem:
+            return problem
 
-
-def refuse_archived(course: CourseRecord | None) -> None:
-    """Refuse a change to an archived course.
-
-    Raises:
-        HttpProblem: 409.
-    """
-    if course and course.is_archived:
-        text = (
-            f"the course {course.name} is archived: to change it, run `javacluster courses unarchive` first"
-        )
-        raise HttpProblem(HTTPStatus.CONFLICT, text)
+    result = await shielded(jobs.store.do_in(lane, catch).addErrback(unavailable))
+    if isinstance(result, HttpProblem):
+        raise result
+    return result
 
 
-def select_course(request: Request) -> str:
-    """Return the id of the course that the query names; empty for all courses."""
-    return argument(request, b"course") or ""
+def refuse_link(access: Access, reason: str = _INVALID) -> HttpProblem:
+    return access.refusal(reason, ', error="invalid_token"')
 
 
 def _presents_link(header: Header) -> bool:
@@ -183,7 +311,7 @@ def _presents_link(header: Header) -> bool:
 
 
 class Teachers:
-    """Checks a token or a link's signature at once, and the ownership in the store."""
+    """Checks a token, or a link's signature."""
 
     def __init__(self, context: RouteContext, students: Students) -> None:
         self._context = context
@@ -207,215 +335,28 @@ class Teachers:
             is_own_client=_presents_link,
         )
 
-    def authenticate(self, request: Request) -> Teacher:
-        """Return the sender of a request without a body. Links reach only routes to `TEACHERS`."""
+    def authenticate(self, request: Request, *, has_body: bool) -> TeacherCall:
+        """Count a request, and return its sender. Links reach only routes to `TEACHERS`."""
+        call = partial(TeacherCall, self._context, request, self._students.sign)
         if _presents_link(request.getHeader):
             is_counted = getattr(request, "caller", None) is not None
-            teacher, request.caller = self._admit(request.getHeader, is_counted=is_counted)  # type: ignore[attr-defined]  # `BoundedRequest` has it
-            return teacher
-        caller = caller_of(request, self._access)
-        self._access.read(caller)
-        return self._require_tenant(request, caller)
-
-    async def read(self, request: Request, schema: type[AskedT]) -> tuple[Teacher, AskedT]:
-        """Return the sender of a request, and its body."""
-        if _presents_link(request.getHeader):
-            teacher = self.authenticate(request)
+            link, request.caller = self._admit(request.getHeader, is_counted=is_counted)  # type: ignore[attr-defined]  # `BoundedRequest` has it
+            return call(link=link)
+        if has_body:
+            caller = sender_of(request, self._access)
         else:
-            teacher = self._require_tenant(request, sender_of(request, self._access))
-        body = body_of(request)
-        kind = (request.getHeader("Content-Type"), request.getHeader("Content-Encoding"))
-        asked = await self._context.offload(
-            request, len(body), lambda: decode_json(json_of(body, *kind), schema)
-        )
-        return teacher, asked
+            self._access.read(caller := caller_of(request, self._access))
+        self._access.require(bearer(request.getHeader))
+        return call(show_tenant(caller.name or ""))  # the owner's exercises have no tenant
 
-    async def transact(self, work: Callable[[Engine, float], T], lane: Lane = Lane.EXERCISES) -> T:
-        """Do work in a transaction. An `HttpProblem` rolls nothing back, so it must precede the writes."""
-        local = self._context.jobs.now()
-
-        def catch(store: JobStore) -> T | HttpProblem:
-            if lane is Lane.EXERCISES:  # a repeated change may find nothing left to write
-                store.engine.require_replication()
-            try:
-                return work(store.engine, store.engine.now(local))
-            except HttpProblem as problem:
-                return problem
-
-        result = await shielded(self._context.jobs.store.do_in(lane, catch).addErrback(unavailable))
-        if isinstance(result, HttpProblem):
-            raise result
-        return result
-
-    async def delete(self, deletion: Deletion) -> None:
-        """Take all steps, each in its own transaction, also if the client leaves meanwhile."""
-
-        async def take_steps() -> None:
-            try:
-                while not await self.transact(lambda engine, _now: deletion.take_step(engine)):
-                    pass
-            except Unavailable as error:
-                text = f"{error}. A part may be deleted already: repeat the request to delete the rest"
-                raise Unavailable(text, error.retry_after_s) from error
-
-        await shielded(Deferred.fromCoroutine(take_steps()))
-
-    async def on_name(
-        self,
-        teacher: Teacher,
-        name: str,
-        work: Callable[[Engine, ExerciseRecord | None, float], T],
-        *,
-        is_reading: bool,
-    ) -> T:
-        """Do work on the exercise of this name, which need not exist; see `on_exercise`."""
-
-        def prepare(engine: Engine, now: float) -> _Prepared[T]:
-            record = exercises.find_named(engine.execute, teacher.tenant, name)
-            return _Prepared([Selection(record.id)] if record else [], partial(work, engine, record, now))
-
-        return await self._run_with_current_grades(prepare, is_reading=is_reading)
-
-    async def on_exercise(
-        self,
-        teacher: Teacher,
-        exercise: str,
-        work: Callable[[Scope], T],
-        course: str = "",
-        *,
-        is_reading: bool = False,
-    ) -> T:
-        """Do work on an exercise whose recorded grades are up to date, or on one of its courses.
-
-        Work that `is_reading` gets a snapshot, and delays no student.
-
-        Raises:
-            HttpProblem: 404, the teacher has no such exercise or course; or that of `work`.
-        """
-
-        def prepare(engine: Engine, now: float) -> _Prepared[T]:
-            scope = self.find_scope(engine, teacher, exercise, course, now)
-            return _Prepared([scope.selection], partial(work, scope))
-
-        return await self._run_with_current_grades(prepare, is_reading=is_reading)
-
-    async def on_course(
-        self,
-        teacher: Teacher,
-        course: str,
-        work: Callable[[Engine, CourseRecord], T],
-        *,
-        is_reading: bool = False,
-        is_preview: bool = False,
-    ) -> T:
-        """Do work on a whole course whose recorded grades are up to date; see `on_exercise`.
-
-        Work that `is_preview` gets a snapshot too, but needs the right to make the change.
-
-        Raises:
-            HttpProblem: 403, an assistant's link does more than reading.
-        """
-
-        def prepare(engine: Engine, _now: float) -> _Prepared[T]:
-            if teacher.link and teacher.link.exercise:
-                raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such course")
-            record = self.find_course(engine, teacher, course)
-            if teacher.link and teacher.link.is_assistant and not is_reading:
-                raise HttpProblem(HTTPStatus.FORBIDDEN, _ONLY_GRADES)
-            return _Prepared(courses.list_selections(engine.execute, record), partial(work, engine, record))
-
-        return await self._run_with_current_grades(prepare, is_reading=is_reading or is_preview)
-
-    def find_exercise(self, engine: Engine, teacher: Teacher, exercise: str) -> ExerciseRecord:
-        """Return an exercise of the teacher's tenant. The caller must check a link's course.
-
-        Raises:
-            HttpProblem: 404.
-        """
-        link = teacher.link
-        record = exercises.find(engine.execute, exercise) if _ID.fullmatch(exercise) else None
-        if (
-            not record
-            or not self._owns(engine, teacher, record.tenant)
-            or (link and link.exercise not in {"", exercise})
-        ):
-            raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such exercise")
-        return record
-
-    def find_course(self, engine: Engine, teacher: Teacher, course: str) -> CourseRecord:
-        """Return a course of the teacher's tenant. The caller must check a link's exercise.
-
-        Raises:
-            HttpProblem: 404.
-        """
-        link = teacher.link
-        record = courses.find(engine.execute, course) if _ID.fullmatch(course) else None
-        if (
-            not record
-            or not self._owns(engine, teacher, record.tenant)
-            or (link and link.course not in {"", course})
-        ):
-            raise HttpProblem(HTTPStatus.NOT_FOUND, "there is no such course")
-        return record
-
-    def refuse_link(self) -> HttpProblem:
-        """Return the response to a link that opens nothing."""
-        return self._access.refusal(_INVALID, ', error="invalid_token"')
-
-    def find_scope(self, engine: Engine, teacher: Teacher, exercise: str, course: str, now: float) -> Scope:
-        """Return an exercise, limited to this course or to that of the teacher's link; see `on_exercise`."""
-        record = self.find_exercise(engine, teacher, exercise)
-        offering = None
-        if course := course or (teacher.link.course if teacher.link else ""):
-            offering = courses.find_offering(
-                engine.execute, self.find_course(engine, teacher, course), exercise
-            )
-            if offering is None:
-                raise HttpProblem(HTTPStatus.NOT_FOUND, "the course has no such exercise")
-        return Scope(engine, teacher, record, offering, now)
-
-    def _owns(self, engine: Engine, teacher: Teacher, tenant: str) -> bool:
-        """A link names its exercise or course, and lasts only while their tenant has a token.
-
-        Raises:
-            HttpProblem: 401, the link is a revoked invitation.
-        """
-        invitation = teacher.link and teacher.link.invitation
-        if invitation and not invitations.exists(engine.execute, invitation):
-            raise self.refuse_link()
-        return self._access.has_tenant(tenant) if teacher.link else tenant == teacher.tenant
-
-    async def _run_with_current_grades(
-        self, prepare: Callable[[Engine, float], _Prepared[T]], *, is_reading: bool
-    ) -> T:
-        """Record stale grades first, in short transactions between which students' work goes on."""
-
-        def attempt(engine: Engine, now: float) -> tuple[T] | Selection:
-            prepared = prepare(engine, now)
-            return standings.find_with_stale(engine.execute, prepared.selections) or (prepared.work(),)
-
-        def record(selection: Selection, engine: Engine, now: float) -> None:
-            record_stale(engine.execute, selection, now)
-
-        lane = Lane.REPORTS if is_reading else Lane.EXERCISES
-        while isinstance(found := await self.transact(attempt, lane), Selection):
-            await self.transact(partial(record, found))
-        (result,) = found
-        return result
-
-    def _admit(self, header: Header, *, is_counted: bool) -> tuple[Teacher, Caller]:
+    def _admit(self, header: Header, *, is_counted: bool) -> tuple[TeacherCredential, Caller]:
         link = TeacherCredential.verify(read_bearer(bearer(header)), self._students.require_key())
         if link is None:
-            raise self.refuse_link()
+            raise refuse_link(self._access)
         if link.expires < self._context.jobs.now():
-            raise self._access.refusal(_EXPIRED, ', error="invalid_token"')
+            raise refuse_link(self._access, _EXPIRED)
         holder = f"@teacher/{link.exercise}/{link.course}"
         caller = Caller(checked=self._access.generation, address=holder, is_student=True)
         if not is_counted:
             self._access.spend_own(caller, "requests", LINK_RATE, LINK_BURST)
-        return Teacher(link=link), caller
-
-    def _require_tenant(self, request: Request, caller: Caller) -> Teacher:
-        """Without a link, a route to `TEACHERS` needs a token. The owner's exercises have no tenant."""
-        self._access.require(bearer(request.getHeader))
-        return Teacher(show_tenant(caller.name or ""))
+        return link, caller

@@ -4,22 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta, timezone
-from http import HTTPStatus
 from typing import Any, get_args
 from zoneinfo import ZoneInfo
 
-import attrs
 import msgspec
 
 from cluster.api.exercises import Rules, RulesAsked
 from cluster.api.gradebook import CourseCopy, CourseCopyAsked, CourseRule
 from cluster.api.times import format_time
-from cluster.gateway.problems import HttpProblem, invalid
+from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
+from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull
 from cluster.teaching.exercise_server.service.rules import change_rules, list_overrides, override_rules
 from cluster.teaching.exercise_server.service.standings import resolve_class_rules, resolve_version
-from cluster.teaching.exercise_server.service.teachers import QUOTA_FULL
 from cluster.teaching.exercise_server.store import attempts, courses, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
@@ -42,7 +40,7 @@ def check_archivable(execute: Execute, course: CourseRecord) -> None:
             text = (
                 f"attempts of {exercise.name} are still being graded: archive the course when they are done"
             )
-            raise HttpProblem(HTTPStatus.CONFLICT, text)
+            raise Conflict(text)
 
 
 def archive(execute: Execute, course: CourseRecord) -> None:
@@ -56,7 +54,7 @@ def archive(execute: Execute, course: CourseRecord) -> None:
         frozen = {name: getattr(rules, name) for name in _COURSE_RULES} | {"closed": True}
         if not resolve_version(exercise, offering).needs_release:
             del frozen["release"]  # the last release, which is not locked out, can't read that rule
-        courses.set_own_rules(execute, attrs.evolve(offering, own_rules=RulesAsked(**frozen)))
+        courses.set_own_rules(execute, offering, RulesAsked(**frozen))
 
 
 def unarchive(execute: Execute, course: CourseRecord) -> None:
@@ -66,7 +64,7 @@ def unarchive(execute: Execute, course: CourseRecord) -> None:
         is_closed = override_rules(exercise.rules, earlier).closed
         rules = msgspec.structs.replace(resolve_class_rules(exercise, offering), closed=is_closed)
         own_rules = RulesAsked(**list_overrides(earlier) | _list_differences(exercise.rules, rules))
-        courses.set_own_rules(execute, attrs.evolve(offering, own_rules=own_rules))
+        courses.set_own_rules(execute, offering, own_rules)
     courses.set_archived(execute, course, is_archived=False)
 
 
@@ -80,24 +78,24 @@ def copy(
     """
     execute = engine.execute
     if courses.find_named(execute, source.tenant, asked.name):
-        raise HttpProblem(HTTPStatus.CONFLICT, f"you have a course {asked.name} already: choose another name")
+        raise Conflict(f"you have a course {asked.name} already: choose another name")
     offered = courses.list_exercises(execute, source)
     if not has_room(engine, source.tenant, (len(offered) + 1) * OVERHEAD):
-        raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, QUOTA_FULL)
+        raise QuotaFull
     course = courses.add(execute, source.tenant, asked.name)
     for offering, exercise in offered:
         own_rules = _copy_rules(exercise, offering, asked.days, zone)
         added = courses.offer(execute, course, exercise.id)
-        courses.set_own_rules(execute, attrs.evolve(added, own_rules=own_rules))
+        courses.set_own_rules(execute, added, own_rules)
         courses.pin(execute, added, offering.pinned)
     described = read_course_exercises(execute, course)
     time = datetime.fromtimestamp(now, UTC)
     warnings = [text for each in described for text in _check_times(each.name, each.rules, time)]
     warnings += (
         f"{exercise.name} has version {offering.pinned.number}, as in {source.name}; "
-        f"the newest is {exercise.version}"
+        f"the newest is {exercise.newest.number}"
         for offering, exercise in offered
-        if offering.pinned and offering.pinned.number != exercise.version
+        if offering.pinned and offering.pinned.number != exercise.newest.number
     )
     return CourseCopy(read_course(engine, course), described, tuple(warnings))
 

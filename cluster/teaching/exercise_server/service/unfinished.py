@@ -34,9 +34,9 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
         yield f"archiving discards the unconfirmed regrade of {_name(found)}"
     elif outdated:
         yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
-    if withheld := attempts.count_withheld(execute, selection):
+    if withheld := exercises.count_students(execute, selection, attempts.IS_WITHHELD):
         yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"
-    if unmarked := attempts.count_unmarked(execute, selection):
+    if unmarked := exercises.count_students(execute, selection, attempts.IS_UNMARKED):
         yield f"archiving leaves {pluralize(unmarked, 'student')} unmarked without a grade"
     if find_seal(cohort, cohort.rules).grade == math.inf:
         yield "archiving keeps the grades sealed: release them first"

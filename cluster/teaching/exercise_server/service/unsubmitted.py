@@ -18,7 +18,6 @@ class _DraftFiles(msgspec.Struct):
 
 
 def read_files(draft: DraftRecord) -> dict[str, str]:
-    """Return the files of a stored draft."""
     return msgspec.msgpack.decode(draft.data, type=_DraftFiles).files
 
 

@@ -7,7 +7,7 @@ the attempt becomes due again. The first result that is stored counts.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from datetime import UTC, datetime
+from functools import partial
 from typing import Any, Literal, NamedTuple
 
 import attrs
@@ -22,6 +22,7 @@ from cluster.api.exercises import (
     DoubtState,
     SubmittedFiles,
 )
+from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
@@ -49,6 +50,7 @@ _SEALED_BYTES = STUDENT_BYTES_MAX // ATTEMPTS_MAX
 
 _SUMMARY = "number, version, created, due, points, points_max, kept, is_returned, key, tries"
 
+OF_STUDENTS = "attempts JOIN students ON students.id = student"
 _SUBMISSION = "attempts JOIN submissions ON attempt = id WHERE student = ? AND number = ?"
 
 _NEXT = """
@@ -81,9 +83,7 @@ class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
 
         A teacher always sees them. For a student, `Disclosure` decides at the time of each request.
         """
-        if reveal and self.revealed is not None:
-            return self.revealed
-        return self.public
+        return (reveal and self.revealed) or self.public
 
 
 @attrs.frozen
@@ -165,7 +165,6 @@ def encode_files(files: SubmittedFiles) -> bytes:
 
 
 def decode_files(data: bytes) -> SubmittedFiles:
-    """Read the stored form of a submission."""
     return msgspec.msgpack.decode(data, type=SubmittedFiles)
 
 
@@ -181,35 +180,18 @@ def list_own(execute: Execute, students: Iterable[int]) -> dict[int, list[Attemp
 def list_by_student(execute: Execute, selection: Selection) -> dict[int, list[AttemptSummary]]:
     """Return the attempts of some students, oldest first."""
     found: dict[int, list[AttemptSummary]] = {}
-    query = (
-        f"SELECT student, {_SUMMARY} FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE {selection.condition} ORDER BY student, number"
-    )
-    for student, *row in execute(query, selection.values).fetchall():
+    query = f"SELECT student, {_SUMMARY} FROM {OF_STUDENTS} WHERE {{}} ORDER BY student, number"  # noqa: S608 (constants)
+    for student, *row in selection.execute(execute, query).fetchall():
         found.setdefault(student, []).append(_summarize(row))
     return found
 
 
 def count(execute: Execute, selection: Selection, version: int) -> tuple[int, int]:
     """Return the number of some students' attempts, and of those with other tests than a version's."""
-    total, outdated = execute(
-        "SELECT count(*), count(CASE WHEN ? NOT IN (version, valid_version) THEN 1 END)"  # noqa: S608 (constants)
-        f" FROM attempts JOIN students ON students.id = student WHERE {selection.condition}",
-        (version, *selection.values),
-    ).fetchone()
+    counts = "count(*), count(CASE WHEN ? NOT IN (version, valid_version) THEN 1 END)"
+    query = f"SELECT {counts} FROM {OF_STUDENTS} WHERE {{}}"  # noqa: S608 (constants)
+    total, outdated = selection.execute(execute, query, version).fetchone()
     return total, outdated
-
-
-def count_withheld(execute: Execute, selection: Selection) -> int:
-    """Return the number of some students whose grade is in doubt."""
-    query = f"SELECT count(*) FROM students WHERE {selection.condition} AND {IS_WITHHELD}"  # noqa: S608 (constants)
-    return int(execute(query, selection.values).fetchone()[0])
-
-
-def count_unmarked(execute: Execute, selection: Selection) -> int:
-    """Return the number of some students who wait for marks."""
-    query = f"SELECT count(*) FROM students WHERE {selection.condition} AND {IS_UNMARKED}"  # noqa: S608 (constants)
-    return int(execute(query, selection.values).fetchone()[0])
 
 
 def set_version(execute: Execute, wanted: Iterable[tuple[int, int]], version: int) -> None:
@@ -231,12 +213,8 @@ def carry_over(execute: Execute, selection: Selection, old_version: int, version
 
 
 def has_pending(execute: Execute, selection: Selection) -> bool:
-    """Whether an attempt of some students has no result yet."""
-    query = (
-        "SELECT 1 FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE due IS NOT NULL AND {selection.condition} LIMIT 1"
-    )
-    return bool(execute(query, selection.values).fetchall())
+    query = f"SELECT 1 FROM {OF_STUDENTS} WHERE due IS NOT NULL AND {{}} LIMIT 1"  # noqa: S608 (constants)
+    return bool(selection.execute(execute, query).fetchall())
 
 
 def measure_own(execute: Execute, students: list[int], sealed: Sequence[int] = ()) -> dict[int, int]:
@@ -263,12 +241,10 @@ def find_by_keys(execute: Execute, keys: Mapping[int, str]) -> dict[int, KeyedAt
 
 
 def read(execute: Execute, student: int, number: int) -> StoredAttempt | None:
-    """Return an attempt."""
     return read_all(execute, [(student, number)]).get((student, number))
 
 
 def read_all(execute: Execute, wanted: Iterable[tuple[int, int]]) -> dict[tuple[int, int], StoredAttempt]:
-    """Return attempts by their students and numbers."""
     query = f"SELECT student, files, results, timeout_location, {_SUMMARY} FROM {_SUBMISSION}"  # noqa: S608 (constants)
     found = {}
     for student, files, results, location, *row in _query_each(execute, query, set(wanted)):
@@ -278,7 +254,6 @@ def read_all(execute: Execute, wanted: Iterable[tuple[int, int]]) -> dict[tuple[
 
 
 def read_last_files(execute: Execute, students: list[int]) -> dict[int, bytes]:
-    """Return the encoded files of each student's last attempt."""
     if not students:
         return {}
     query = (
@@ -307,13 +282,11 @@ def _query_each(execute: Execute, query: str, keys: Iterable[Sequence[object]]) 
 
 def add(execute: Execute, attempts: Sequence[NewAttempt]) -> None:
     """Store pending attempts, which are due at once."""
-    summaries = []
-    submissions = []
-    for student, summary, key, files in attempts:
-        summaries.append(
-            (student.id, summary.number, summary.version, key or None, summary.created.timestamp())
-        )
-        submissions.append((student.id, summary.number, files))
+    summaries = [
+        (student.id, summary.number, summary.version, key or None, summary.created.timestamp())
+        for student, summary, key, _files in attempts
+    ]
+    submissions = [(each.student.id, each.summary.number, each.files) for each in attempts]
     execute(
         "INSERT INTO attempts (student, number, version, key, created, due) SELECT *, 0 FROM given",
         Rows("student INTEGER, number INTEGER, version INTEGER, key TEXT, created REAL", summaries),
@@ -443,20 +416,10 @@ def read_doubt(points: float | None, tries: int) -> DoubtState | msgspec.UnsetTy
 
 def _summarize(row: Sequence[Any]) -> AttemptSummary:
     number, version, created, due, points, points_max, kept, is_returned, key, tries = row
-    time = datetime.fromtimestamp(round(created, 3), UTC)
     accepted = True if key and key.startswith(ACCEPTED_PREFIX) else msgspec.UNSET
+    summary = partial(AttemptSummary, number, version, convert_unix_time(created), accepted=accepted)
     if due is not None:
-        return AttemptSummary(number, version, time, "pending", accepted=accepted)
+        return summary("pending")
     status: Literal["graded", "ungraded"] = "ungraded" if points is None else "graded"
-    return AttemptSummary(
-        number,
-        version,
-        time,
-        status,
-        points,
-        points_max,
-        kept=kept,
-        returned=bool(is_returned),
-        accepted=accepted,
-        doubt=read_doubt(points, tries),
-    )
+    doubt = read_doubt(points, tries)
+    return summary(status, points, points_max, kept=kept, returned=bool(is_returned), doubt=doubt)

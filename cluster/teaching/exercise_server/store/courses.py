@@ -6,13 +6,13 @@ no members: its students get their rows when they open an exercise.
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Mapping, Sequence
+from functools import partial
 
 import attrs
 import msgspec
 
-from cluster.api.exercises import ID_DIGITS, STUDENTS_MAX, RulesAsked
+from cluster.api.exercises import STUDENTS_MAX, RulesAsked
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
@@ -28,10 +28,11 @@ from cluster.teaching.exercise_server.store.quota import has_room
 from cluster.teaching.scoring.gradebook.student_identity import fold_id
 
 _COLUMNS = "courses.id, tenant, platform, context, name, id_column, is_archived"
-_OF_MEMBER = (
+OF_PERSON = (
     "exercise IN (SELECT exercise FROM offerings WHERE course = ?)"
-    " AND platform = '' AND context = ? AND external = ?"
+    " AND platform = ? AND context = ? AND external = ?"
 )
+"""Selects a student's rows in all exercises of a course."""
 
 
 @attrs.frozen
@@ -89,7 +90,6 @@ def find_named(execute: Execute, tenant: str, name: str) -> CourseRecord | None:
 
 
 def find_on_platform(execute: Execute, tenant: str, platform: str, context: str) -> CourseRecord | None:
-    """Return a platform's course."""
     condition = "tenant = ? AND platform = ? AND context = ?"
     return next(iter(_select(execute, condition, tenant, platform, context)), None)
 
@@ -101,7 +101,7 @@ def list_all(execute: Execute, tenant: str) -> list[CourseRecord]:
 
 def add(execute: Execute, tenant: str, name: str, platform: str = "", context: str = "") -> CourseRecord:
     """Store a new course, even beyond the quota."""
-    course = secrets.token_hex(ID_DIGITS // 2)
+    course = exercises.draw_id()
     record = CourseRecord(course, tenant, platform, context if platform else course, name)
     execute(
         "INSERT INTO courses (id, tenant, platform, context, name, size) VALUES (?, ?, ?, ?, ?, ?)",
@@ -142,7 +142,6 @@ def list_of_exercise(execute: Execute, exercise: str) -> list[Offering]:
 
 
 def find_offering(execute: Execute, course: CourseRecord, exercise: str) -> Offering | None:
-    """Return an exercise of a course."""
     return next(iter(_select_offerings(execute, "exercise = ? AND course = ?", exercise, course.id)), None)
 
 
@@ -183,10 +182,8 @@ def register(
     elif title and title != course.name:
         course = attrs.evolve(course, name=title)
         update(execute, course)
-    if (offering := find_offering(execute, course, exercise.id)) is None:
-        offering = attrs.evolve(offer(execute, course, exercise.id), own_rules=first_rules or RulesAsked())
-        set_own_rules(execute, offering)
-    return offering
+    known = find_offering(execute, course, exercise.id)
+    return known or set_own_rules(execute, offer(execute, course, exercise.id), first_rules or RulesAsked())
 
 
 def can_offer(engine: Engine, course: CourseRecord, exercise: str) -> bool:
@@ -206,12 +203,13 @@ def offer(execute: Execute, course: CourseRecord, exercise: str) -> Offering:
     return Offering(course, exercise, RulesAsked())
 
 
-def set_own_rules(execute: Execute, offering: Offering) -> None:
-    """Replace the rules that a course overrides."""
+def set_own_rules(execute: Execute, offering: Offering, own_rules: RulesAsked) -> Offering:
+    """Replace the rules that a course overrides, and return the offering with them."""
     execute(
         "UPDATE offerings SET own_rules = ? WHERE exercise = ? AND course = ?",
-        (msgspec.json.encode(offering.own_rules), offering.exercise, offering.course.id),
+        (msgspec.json.encode(own_rules), offering.exercise, offering.course.id),
     )
+    return attrs.evolve(offering, own_rules=own_rules)
 
 
 def pin(execute: Execute, offering: Offering, version: VersionRecord | None) -> None:
@@ -237,7 +235,6 @@ def read_unarchived_rules(execute: Execute, offering: Offering) -> RulesAsked:
 
 
 def count_members(execute: Execute, course: CourseRecord) -> int:
-    """Return the length of a class list."""
     return int(execute("SELECT count(*) FROM members WHERE course = ?", (course.id,)).fetchone()[0])
 
 
@@ -259,13 +256,7 @@ def list_members(execute: Execute, course: CourseRecord) -> list[MemberRecord]:
     return _select_members(execute, "course = ? ORDER BY id", course.id)
 
 
-def find_member(execute: Execute, course: str, member: int) -> MemberRecord | None:
-    """Return a student of this class list."""
-    return next(iter(_select_members(execute, "course = ? AND id = ?", course, member)), None)
-
-
 def find_members(execute: Execute, course: str, members: list[int]) -> list[MemberRecord]:
-    """Return some students of this class list."""
     return _select_members(execute, "course = ? AND id IN ?", course, members)
 
 
@@ -277,11 +268,8 @@ def enrol(
     known = {changed_ids.get(each.external, each.external) for each in list_members(execute, course)}
     new = sum(external not in known for external, _name in people)
     offered = [each.exercise for each in list_of_course(execute, course)]
-    counts = dict(
-        execute(
-            "SELECT exercise, count(*) FROM students WHERE exercise IN ? GROUP BY exercise", (offered,)
-        ).fetchall()
-    )
+    query = "SELECT exercise, count(*) FROM students WHERE exercise IN ? GROUP BY exercise"
+    counts = dict(execute(query, (offered,)).fetchall())
     sizes = [len(known), *(counts.get(exercise, 0) for exercise in offered)]
     if new and (
         max(sizes) + new > STUDENTS_MAX or not has_room(engine, course.tenant, new * len(sizes) * OVERHEAD)
@@ -292,7 +280,8 @@ def enrol(
         execute(
             "UPDATE members SET external = ? WHERE course = ? AND external = ?", (external, course.id, old)
         )
-        execute(f"UPDATE students SET external = ? WHERE {_OF_MEMBER}", (external, course.id, course.id, old))  # noqa: S608 (constants)
+        update = f"UPDATE students SET external = ? WHERE {OF_PERSON}"  # noqa: S608 (constants)
+        execute(update, (external, course.id, *course.key, old))
 
     exercises.change_ids(changed_ids, rename)
     numbered = enumerate(people, exercises.draw_numbers(execute, "members"))
@@ -320,8 +309,8 @@ def revoke(execute: Execute, course: str, external: str) -> None:
         (generation, course, external),
     )
     execute(
-        f"UPDATE students SET {REVOKE}, generation = ? WHERE {_OF_MEMBER}",  # noqa: S608 (constants)
-        (generation, course, course, external),
+        f"UPDATE students SET {REVOKE}, generation = ? WHERE {OF_PERSON}",  # noqa: S608 (constants)
+        (generation, course, "", course, external),
     )
 
 
@@ -347,13 +336,9 @@ def _select_offerings(execute: Execute, condition: str, *values: object) -> list
         f"SELECT {_COLUMNS}, exercise, own_rules, pinned FROM offerings JOIN courses ON courses.id = course"  # noqa: S608 (constants)
         f" WHERE {condition} ORDER BY offerings.id"
     )
+    decode = partial(msgspec.json.decode, type=RulesAsked)
     return [
-        Offering(
-            CourseRecord(*row),
-            exercise,
-            msgspec.json.decode(own_rules, type=RulesAsked),
-            exercises.decode_pin(pinned),
-        )
+        Offering(CourseRecord(*row), exercise, decode(own_rules), exercises.decode_pin(pinned))
         for *row, exercise, own_rules, pinned in execute(query, values).fetchall()
     ]
 

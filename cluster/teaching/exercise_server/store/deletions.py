@@ -98,10 +98,8 @@ class Deletion:
 
 def _list_students(execute: Execute, selections: Sequence[Selection]) -> list[_Student]:
     """Return all students, or more than one step takes."""
-    query = "SELECT exercise, id FROM students WHERE {} LIMIT ?"
-    cursors = [
-        execute(query.format(each.condition), (*each.values, STEP_STUDENTS + 1)) for each in selections
-    ]
+    query = f"SELECT exercise, id FROM students WHERE {{}} LIMIT {STEP_STUDENTS + 1}"  # noqa: S608 (constants)
+    cursors = [each.execute(execute, query) for each in selections]
     return [_Student(*row) for cursor in cursors for row in cursor]
 
 

@@ -3,15 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import UTC, datetime
-from typing import Any, NamedTuple
+from datetime import datetime
+from typing import NamedTuple
 
 import attrs
 
+from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
+
+_UNSUBMITTED = (
+    "SELECT student, external, saved FROM drafts JOIN students ON students.id = student"
+    " WHERE {} AND is_submitted = 0"
+    " AND NOT EXISTS (SELECT 1 FROM attempts WHERE attempts.student = drafts.student AND created >= saved)"
+)
 
 
 @attrs.frozen
@@ -29,7 +36,7 @@ class DraftRecord:
 
     @property
     def time(self) -> datetime:
-        return _to_time(self.saved)
+        return convert_unix_time(self.saved)
 
     def is_late(self, deadline: datetime | None) -> bool:
         return deadline is not None and self.time > deadline
@@ -61,12 +68,10 @@ class NewDraft(NamedTuple):
 
 
 def read(execute: Execute, student: int) -> DraftRecord | None:
-    """Return a student's draft."""
     return read_all(execute, [student]).get(student)
 
 
 def read_all(execute: Execute, students: list[int]) -> dict[int, DraftRecord]:
-    """Return the drafts of some students."""
     rows = execute(
         "SELECT student, revision, saved, data, coalesce(length(punctual_data), 0)"
         " FROM drafts WHERE student IN ?",
@@ -99,7 +104,7 @@ def find_replaced_time(execute: Execute, student: int, deadline: datetime | None
     ).fetchone()
     if row is None:
         return None
-    punctual, latest, submitted = map(_to_time, row)
+    punctual, latest, submitted = map(convert_unix_time, row)
     return punctual if submitted < punctual <= deadline < latest else None
 
 
@@ -112,14 +117,8 @@ def write(execute: Execute, drafts: Sequence[NewDraft]) -> None:
             (newly_late,),
         )
     values = [
-        (
-            draft.student.id,
-            draft.record.revision,
-            draft.record.saved,
-            draft.record.data,
-            int(draft.is_submitted),
-        )
-        for draft in drafts
+        (student.id, record.revision, record.saved, record.data, int(is_submitted))
+        for student, record, _earlier, is_submitted, _deadline in drafts
     ]
     execute(
         "INSERT INTO drafts (student, revision, saved, data, is_submitted, compared)"
@@ -131,45 +130,25 @@ def write(execute: Execute, drafts: Sequence[NewDraft]) -> None:
     exercises.charge_all(execute, [(draft.student.exercise, draft.growth) for draft in drafts])
 
 
-def mark(execute: Execute, student: int, revision: str, *, is_submitted: bool) -> None:
-    """Record whether a draft only repeats the last attempt or the starter code, unless it was replaced."""
-    execute(
-        "UPDATE drafts SET is_submitted = ? WHERE student = ? AND revision = ?",
-        (int(is_submitted), student, revision),
-    )
+def mark(execute: Execute, student: int, revision: str) -> None:
+    """Record that a draft only repeats the last attempt or the starter code, unless it was replaced."""
+    execute("UPDATE drafts SET is_submitted = 1 WHERE student = ? AND revision = ?", (student, revision))
 
 
 def list_unsubmitted(execute: Execute, selection: Selection) -> dict[int, datetime]:
     """Return the times of the drafts that have new work since their students' last attempts."""
     return {
-        student: _to_time(saved)
-        for student, _external, saved in _select_unsubmitted(execute, selection.condition, selection.values)
+        student: convert_unix_time(saved) for student, _id, saved in selection.execute(execute, _UNSUBMITTED)
     }
 
 
 def list_own_unsubmitted(execute: Execute, students: list[int]) -> dict[int, datetime]:
     """Do the same for students of any exercises."""
-    rows = _select_unsubmitted(execute, "student IN ?", (students,))
-    return {student: _to_time(saved) for student, _external, saved in rows}
+    rows = execute(_UNSUBMITTED.format("student IN ?"), (students,))
+    return {student: convert_unix_time(saved) for student, _id, saved in rows}
 
 
 def list_unsubmitted_ids(execute: Execute, selections: Sequence[Selection]) -> list[set[str]]:
     """Return for each selection of one course the ids of the students who have such a draft."""
-    cursors = [
-        _select_unsubmitted(execute, selection.condition, selection.values) for selection in selections
-    ]
+    cursors = [selection.execute(execute, _UNSUBMITTED) for selection in selections]
     return [{external for _student, external, _saved in cursor} for cursor in cursors]
-
-
-def _select_unsubmitted(execute: Execute, condition: str, values: Sequence[object]) -> Any:
-    return execute(
-        "SELECT student, external, saved FROM drafts JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE {condition} AND is_submitted = 0"
-        " AND NOT EXISTS (SELECT 1 FROM attempts WHERE attempts.student = drafts.student"
-        " AND created >= saved)",
-        values,
-    )
-
-
-def _to_time(seconds: float) -> datetime:
-    return datetime.fromtimestamp(round(seconds, 3), UTC)

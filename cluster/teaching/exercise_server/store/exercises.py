@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from enum import IntEnum
-from typing import Literal
+from typing import Any, Literal
 
 import attrs
 import msgspec
 
-from cluster.api.exercises import STUDENTS_MAX, Adjustments, Marks, Rules
+from cluster.api.exercises import ID_DIGITS, STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 from cluster.migrations.store.last_release import FORGET_LATE_RULES
@@ -22,6 +23,9 @@ OVERHEAD = 1024
 """Bytes that each row counts besides its own, so that their number is bounded too."""
 CHANGE_BYTES = 128
 """Bytes that a change of a grade counts."""
+
+ID = re.compile(f"[0-9a-f]{{{ID_DIGITS}}}")
+"""The form of the ids of exercises, courses and invitations."""
 
 NO_COURSE = ("", "")
 """The platform and the context of the students of an exercise's own class list."""
@@ -108,50 +112,15 @@ def _encode_together(main: msgspec.Struct, further: msgspec.Struct) -> bytes:
 
 @attrs.frozen
 class ExerciseRecord:
-    """An exercise; the title and the points are those of its newest version.
-
-    Attributes:
-        pinned: the version that the students in no course and the practice link keep.
-    """
+    """An exercise. The students in no course and the practice link keep the version `pinned`, if any."""
 
     id: str
     tenant: str
     name: str
-    title: str
-    version: int
-    points_max: float
-    protected: bool = attrs.field(converter=bool)
+    newest: VersionRecord = attrs.field(hash=False)
     rules: Rules
     id_column: str = ""
     pinned: VersionRecord | None = None
-    manual: dict[str, float] = attrs.field(factory=dict, hash=False)
-    seal: str = ""
-    is_weighted: bool = False
-
-    @property
-    def newest(self) -> VersionRecord:
-        return VersionRecord(
-            self.version,
-            self.title,
-            self.points_max,
-            self.protected,
-            self.manual,
-            self.seal,
-            self.is_weighted,
-        )
-
-    def with_version(self, version: VersionRecord) -> ExerciseRecord:
-        """Return the exercise as the students with this version see it."""
-        return attrs.evolve(
-            self,
-            version=version.number,
-            title=version.title,
-            points_max=version.points_max,
-            protected=version.protected,
-            manual=version.manual,
-            seal=version.seal,
-            is_weighted=version.is_weighted,
-        )
 
 
 @attrs.frozen
@@ -224,9 +193,16 @@ class Selection:
             values.append(list(self.externals))
         return tuple(values)
 
+    def execute(self, execute: Execute, statement: str, *values: object) -> Any:
+        """Run a statement whose `{}` stands for the condition. `values` are those of earlier placeholders."""
+        return execute(statement.format(self.condition), (*values, *self.values))
+
+
+def draw_id() -> str:
+    return secrets.token_hex(ID_DIGITS // 2)
+
 
 def draw_generation() -> int:
-    """Return a random value for a student's credentials."""
     return secrets.choice(_GENERATIONS)
 
 
@@ -261,7 +237,6 @@ def find_all(execute: Execute, ids: Iterable[str]) -> dict[str, ExerciseRecord]:
 
 
 def find_named(execute: Execute, tenant: str, name: str) -> ExerciseRecord | None:
-    """Return a tenant's exercise of this name."""
     return next(iter(_select(execute, "tenant = ? AND name = ?", tenant, name)), None)
 
 
@@ -287,32 +262,25 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     growth = len(content) + OVERHEAD - int(execute(query, (record.id,)).fetchone()[0])
     if not has_room(engine, record.tenant, growth):
         return False
-    if record.newest.needs_release:
+    version = record.newest
+    if version.needs_release:
         engine.lock_out_last_release()
     execute(f"DELETE FROM versions WHERE {unused}", (record.id,))  # noqa: S608 (constants)
+    columns = version.title, version.number, version.points_max, int(version.protected)
+    further = _BesideRules(version.manual, version.seal, version.is_weighted)
     execute(
         f"INSERT INTO exercises ({_COLUMNS}, size) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)"  # noqa: S608 (constants)
         " ON CONFLICT (id) DO UPDATE SET title = excluded.title, version = excluded.version,"
         " points_max = excluded.points_max, protected = excluded.protected, rules = excluded.rules",
-        (
-            record.id,
-            record.tenant,
-            record.name,
-            record.title,
-            record.version,
-            record.points_max,
-            int(record.protected),
-            _encode_together(record.rules, _BesideRules(record.manual, record.seal, record.is_weighted)),
-        ),
+        (record.id, record.tenant, record.name, *columns, _encode_together(record.rules, further)),
     )
     set_rules(engine, record.id, record.rules)
-    execute("INSERT INTO versions VALUES (?, ?, ?)", (record.id, record.version, content))
+    execute("INSERT INTO versions VALUES (?, ?, ?)", (record.id, version.number, content))
     charge(execute, record.id, growth)
     return True
 
 
 def read_version(execute: Execute, exercise: str, number: int) -> bytes | None:
-    """Return the content of a version."""
     row = execute(
         "SELECT data FROM versions WHERE exercise = ? AND number = ?", (exercise, number)
     ).fetchone()
@@ -320,7 +288,6 @@ def read_version(execute: Execute, exercise: str, number: int) -> bytes | None:
 
 
 def set_rules(engine: Engine, exercise: str, rules: Rules) -> None:
-    """Replace the rules of an exercise."""
     for (stored,) in engine.execute("SELECT rules FROM exercises WHERE id = ?", (exercise,)).fetchall():
         encoded = _encode_together(rules, msgspec.json.decode(stored, type=_BesideRules))
         engine.execute("UPDATE exercises SET rules = ? WHERE id = ?", (encoded, exercise))
@@ -341,7 +308,6 @@ def encode_pin(version: VersionRecord | None) -> tuple[int | None, bytes | None]
 
 
 def decode_pin(data: bytes | None) -> VersionRecord | None:
-    """Read the column `pinned`."""
     return msgspec.json.decode(data, type=VersionRecord) if data else None
 
 
@@ -365,20 +331,19 @@ def delete(engine: Engine, exercise: str) -> None:
 def delete_students(execute: Execute, selection: Selection) -> None:
     """Delete students with all their data, and release their part of the quota."""
     _release_quota(execute, selection, _SIZES)
-    execute(f"DELETE FROM students WHERE {selection.condition}", selection.values)  # noqa: S608 (constants)
+    selection.execute(execute, "DELETE FROM students WHERE {}")
 
 
 def delete_work(execute: Execute, selection: Selection) -> None:
     """Delete all data of students but their own rows. A learning platform keeps their grades."""
     _release_quota(execute, selection, [table for table in _SIZES if table != "students"])
-    students = f"SELECT id FROM students WHERE {selection.condition}"  # noqa: S608 (constants)
     for table in ("grades", "grade_changes", "drafts", "outcomes", "attempts"):
-        execute(f"DELETE FROM {table} WHERE student IN ({students})", selection.values)  # noqa: S608 (constants)
-    execute(
-        "UPDATE students SET grade_points = NULL, grade_max = NULL, grade_source = '', grade_count = 0,"  # noqa: S608 (constants)
-        f" is_stale = 1 WHERE {selection.condition}",
-        selection.values,
-    )
+        selection.execute(
+            execute,
+            f"DELETE FROM {table} WHERE student IN (SELECT id FROM students WHERE {{}})",  # noqa: S608 (constants)
+        )
+    ungraded = "grade_points = NULL, grade_max = NULL, grade_source = '', grade_count = 0, is_stale = 1"
+    selection.execute(execute, f"UPDATE students SET {ungraded} WHERE {{}}")  # noqa: S608 (constants)
 
 
 def _release_quota(execute: Execute, selection: Selection, tables: Iterable[str]) -> None:
@@ -389,7 +354,6 @@ def _release_quota(execute: Execute, selection: Selection, tables: Iterable[str]
 
 
 def charge(execute: Execute, exercise: str, size: int) -> None:
-    """Count bytes towards the quota."""
     execute("UPDATE exercises SET size = size + ? WHERE id = ?", (size, exercise))
 
 
@@ -423,11 +387,9 @@ def enrol(
     execute = engine.execute
     source = (exercise.id, platform, context)
     where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
-    query = (
-        "SELECT external FROM students WHERE exercise = ? AND platform = ? AND context = ? AND external IN ?"
-    )
     names = dict(people)
-    known = {external for (external,) in execute(query, (*source, list(names)))}
+    listed = Selection(exercise.id, (platform, context), externals=tuple(names))
+    known = {external for (external,) in listed.execute(execute, "SELECT external FROM students WHERE {}")}
     changed_ids = changed_ids or {}
     new = names.keys() - (known - changed_ids.keys()) - {*changed_ids.values()}
     if new and (
@@ -461,28 +423,15 @@ def change_ids(changed_ids: Mapping[str, str], rename: Callable[[str, str], obje
         rename(f"\t{old}", new)
 
 
-def count_students(execute: Execute, selection: Selection) -> int:
-    """Return the number of selected students."""
-    query = f"SELECT count(*) FROM students WHERE {selection.condition}"  # noqa: S608 (constants)
-    return int(execute(query, selection.values).fetchone()[0])
-
-
-def find_student(execute: Execute, exercise: str, student: int) -> StudentRecord | None:
-    """Return a student of this exercise."""
-    return next(iter(_select_students(execute, "exercise = ? AND id = ?", exercise, student)), None)
+def count_students(execute: Execute, selection: Selection, condition: str = "TRUE") -> int:
+    """Return the number of selected students who also meet a condition in SQL."""
+    query = f"SELECT count(*) FROM students WHERE {{}} AND {condition}"  # noqa: S608 (constants)
+    return int(selection.execute(execute, query).fetchone()[0])
 
 
 def find_students(execute: Execute, numbers: Iterable[int]) -> dict[int, StudentRecord]:
     """Return students by their numbers; the caller must check their exercises."""
     return {student.id: student for student in _select_students(execute, "id IN ?", list(numbers))}
-
-
-def find_enrolled(
-    execute: Execute, exercise: str, platform: str, context: str, external: str
-) -> StudentRecord | None:
-    """Return a student by the id of the class list or the platform."""
-    where = "exercise = ? AND platform = ? AND context = ? AND external = ?"
-    return next(iter(_select_students(execute, where, exercise, platform, context, external)), None)
 
 
 def list_of_course(
@@ -495,11 +444,6 @@ def list_of_course(
     return _select_students(execute, f"{condition} AND external IN ?", ids, *course, externals)
 
 
-def list_students(execute: Execute, exercise: str) -> list[StudentRecord]:
-    """Return an exercise's students, in the order in which they were added."""
-    return select_students(execute, Selection(exercise))
-
-
 def select_students(execute: Execute, selection: Selection) -> list[StudentRecord]:
     """Return some students, in the order in which they were added."""
     return _select_students(execute, f"{selection.condition} ORDER BY id", *selection.values)
@@ -507,12 +451,18 @@ def select_students(execute: Execute, selection: Selection) -> list[StudentRecor
 
 def set_adjustments(engine: Engine, tenant: str, student: StudentRecord) -> bool:
     """Store a student's adjustments and marks; return False if longer comments exceed the quota's reserve."""
-    if (student.adjustments.comment or student.marks) and not has_room(
-        engine, tenant, _measure_growth(engine.execute, student), with_reserve=True
-    ):
-        return False
+    if student.adjustments.comment or student.marks:
+        query = "SELECT coalesce(length(adjustments), 0) FROM students WHERE id = ?"
+        growth = len(_encode_adjustments(student)) - int(engine.execute(query, (student.id,)).fetchone()[0])
+        if not has_room(engine, tenant, growth, with_reserve=True):
+            return False
     write_adjustments(engine.execute, student)
     return True
+
+
+def set_requester(execute: Execute, student: StudentRecord, name: str) -> None:
+    if student.requester != name:
+        write_adjustments(execute, attrs.evolve(student, requester=name))
 
 
 def write_adjustments(execute: Execute, student: StudentRecord) -> None:
@@ -533,11 +483,6 @@ def _encode_adjustments(student: StudentRecord) -> bytes:
     return _encode_together(student.adjustments, _BesideAdjustments(student.marks, student.requester))
 
 
-def _measure_growth(execute: Execute, student: StudentRecord) -> int:
-    query = "SELECT coalesce(length(adjustments), 0) FROM students WHERE id = ?"
-    return len(_encode_adjustments(student)) - int(execute(query, (student.id,)).fetchone()[0])
-
-
 def revoke(execute: Execute, student: int) -> None:
     """Invalidate a student's credentials. The attempts stay."""
     query = f"UPDATE students SET {REVOKE}, generation = ? WHERE id = ?"  # noqa: S608 (constants)
@@ -547,10 +492,12 @@ def revoke(execute: Execute, student: int) -> None:
 def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseRecord]:
     query = f"SELECT {_COLUMNS}, id_column, pinned FROM exercises WHERE {condition}"  # noqa: S608 (constants)
     records = []
-    for *row, rules, id_column, pinned in execute(query, values).fetchall():
-        fields = (*row, msgspec.json.decode(rules, type=Rules), id_column, decode_pin(pinned))
+    for row in execute(query, values).fetchall():
+        exercise, tenant, name, title, number, points_max, protected, rules, id_column, pinned = row
         further = msgspec.structs.astuple(msgspec.json.decode(rules, type=_BesideRules))
-        records.append(ExerciseRecord(*fields, *further))
+        newest = VersionRecord(number, title, points_max, bool(protected), *further)
+        decoded = msgspec.json.decode(rules, type=Rules)
+        records.append(ExerciseRecord(exercise, tenant, name, newest, decoded, id_column, decode_pin(pinned)))
     return records
 
 

@@ -20,7 +20,6 @@ def list_all(execute: Execute, tenant: str) -> list[FolderDraftSummary]:
 
 
 def find(execute: Execute, tenant: str, draft: str) -> FolderDraft | None:
-    """Return a draft with its content."""
     query = "SELECT revision, data FROM folder_drafts WHERE tenant = ? AND id = ?"
     row = execute(query, (tenant, draft)).fetchone()
     return FolderDraft(row[0], bytes(row[1]).decode()) if row else None
@@ -43,5 +42,4 @@ def put(engine: Engine, tenant: str, draft: str, change: FolderDraftChange, now:
 
 
 def delete(execute: Execute, tenant: str, draft: str) -> None:
-    """Delete a draft, if there is one."""
     execute("DELETE FROM folder_drafts WHERE tenant = ? AND id = ?", (tenant, draft))

@@ -41,6 +41,5 @@ def list_owners(execute: Execute) -> list[str]:
 
 
 def count(execute: Execute, tenants: Iterable[str]) -> Holdings:
-    """Return the sums over these tenants."""
     names = list(tenants)
     return Holdings(*execute(_COUNT, (names, names, names)).fetchone())

@@ -281,11 +281,11 @@ def release(
 
 def list_deliveries(execute: Execute, selection: Selection) -> dict[int, Delivery]:
     """Return the state of each student who has a line item; of several, that of the worst."""
-    rows = execute(
-        "SELECT student, count(due), max(CASE WHEN due IS NULL THEN '' ELSE error END)"  # noqa: S608 (constants)
-        f" FROM grades JOIN students ON students.id = student WHERE {selection.condition} GROUP BY student",
-        selection.values,
-    ).fetchall()
+    query = (
+        "SELECT student, count(due), max(CASE WHEN due IS NULL THEN '' ELSE error END)"
+        " FROM grades JOIN students ON students.id = student WHERE {} GROUP BY student"
+    )
+    rows = selection.execute(execute, query).fetchall()
     return {student: Delivery(bool(waiting), error) for student, waiting, error in rows}
 
 

@@ -49,7 +49,6 @@ class Space:
 
 
 def has_room(engine: Engine, tenant: str, size: int, *, with_reserve: bool = False) -> bool:
-    """Whether a tenant may store so many more bytes."""
     return Space(engine).take(tenant, size, with_reserve=with_reserve)
 
 

@@ -18,15 +18,15 @@ from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.attempts import (
     DOUBT_MARKS,
+    OF_STUDENTS,
     ClaimedAttempt,
     GradedAttempt,
     choose_due,
     read_doubt,
 )
-from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import Selection
 from cluster.teaching.exercise_server.store.quota import has_room
 
-_ATTEMPTS = "attempts JOIN students ON students.id = student"
 LOOKAHEAD = 500
 """Further rows that a claim reads, to pass tenants without room. Reading all would take quadratic time."""
 
@@ -72,23 +72,23 @@ class Replacement(NamedTuple):
 
 
 def start(
-    engine: Engine, exercise: ExerciseRecord, selection: Selection, *, everything: bool = False
+    engine: Engine, tenant: str, version: int, selection: Selection, *, everything: bool = False
 ) -> bool:
     """Queue the attempts that need it, and again those that failed; return False if the quota is too full.
 
-    `exercise` has the version of these students. With `everything`, those that it has graded are queued too.
+    `version` is that of these students. With `everything`, those that it has graded are queued too.
 
     `due` is the position in this regrade, so a long one does not delay a later one until its end.
     """
     execute = engine.execute
     wanted = f"{selection.condition} AND {_ALL if everything else _OUTDATED} AND {_UNQUEUED}"
-    values = (*selection.values, exercise.version)
+    values = (*selection.values, version)
     (size,) = execute(
         "SELECT coalesce(sum(length(results)), 0)"  # noqa: S608 (constants)
-        f" FROM {_ATTEMPTS} JOIN submissions ON submissions.attempt = attempts.id WHERE {wanted}",
+        f" FROM {OF_STUDENTS} JOIN submissions ON submissions.attempt = attempts.id WHERE {wanted}",
         values,
     ).fetchone()
-    if not has_room(engine, exercise.tenant, int(size)):
+    if not has_room(engine, tenant, int(size)):
         return False
     execute(
         "UPDATE regrades SET due = 0, tries = 0 WHERE due IS NULL AND points IS NULL"  # noqa: S608 (constants)
@@ -98,8 +98,8 @@ def start(
     execute(
         "INSERT INTO regrades (attempt, version, due)"  # noqa: S608 (constants)
         f" SELECT attempts.id, ?, row_number() OVER (ORDER BY student, number)"
-        f" FROM {_ATTEMPTS} WHERE {wanted}",
-        (exercise.version, *values),
+        f" FROM {OF_STUDENTS} WHERE {wanted}",
+        (version, *values),
     )
     return True
 
@@ -108,7 +108,7 @@ def list_by_student(execute: Execute, selection: Selection) -> dict[int, dict[in
     """Return the new results of some students, by the numbers of their attempts."""
     rows = execute(
         "SELECT student, number, regrades.version, coalesce(regrades.due, attempts.due), regrades.points,"  # noqa: S608 (constants)
-        f" regrades.points_max, regrades.tries, is_confirmed, keep_higher, give_back"
+        " regrades.points_max, regrades.tries, is_confirmed, keep_higher, give_back"
         f" FROM {_JOINED} WHERE {selection.condition}",
         selection.values,
     ).fetchall()
@@ -126,7 +126,6 @@ def list_by_student(execute: Execute, selection: Selection) -> dict[int, dict[in
 
 
 def confirm(execute: Execute, selection: Selection, confirmation: RegradeConfirmation) -> None:
-    """Record the teacher's confirmation."""
     execute(
         f"UPDATE regrades SET is_confirmed = 1, keep_higher = ?, give_back = ? WHERE {_restrict(selection)}",  # noqa: S608 (constants)
         (int(confirmation.keep_higher), int(confirmation.give_back), *selection.values),
@@ -181,12 +180,9 @@ def apply(execute: Execute, exercise: str, replacements: Sequence[Replacement]) 
 
 def list_higher_shares(execute: Execute, selection: Selection) -> dict[int, dict[int, float]]:
     """Return the shares that some students have lost in a regrade, by the numbers of their attempts."""
-    query = (
-        f"SELECT student, number, higher_share FROM {_ATTEMPTS}"  # noqa: S608 (constants)
-        f" WHERE higher_share IS NOT NULL AND {selection.condition}"
-    )
+    query = f"SELECT student, number, higher_share FROM {OF_STUDENTS} WHERE higher_share IS NOT NULL AND {{}}"  # noqa: S608 (constants)
     found: dict[int, dict[int, float]] = {}
-    for student, number, share in execute(query, selection.values).fetchall():
+    for student, number, share in selection.execute(execute, query).fetchall():
         found.setdefault(student, {})[number] = share
     return found
 
@@ -200,7 +196,6 @@ def set_kept(execute: Execute, student: int, attempt: AttemptSummary) -> None:
 
 
 def discard(execute: Execute, selection: Selection, *, except_version: int = 0) -> None:
-    """Delete the new results of some students."""
     rows = f"regrades WHERE version <> ? AND {_restrict(selection)}"
     values = (except_version, *selection.values)
     execute(
@@ -285,4 +280,4 @@ def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAtt
 
 
 def _restrict(selection: Selection) -> str:
-    return f"attempt IN (SELECT attempts.id FROM {_ATTEMPTS} WHERE {selection.condition})"  # noqa: S608 (constants)
+    return f"attempt IN (SELECT attempts.id FROM {OF_STUDENTS} WHERE {selection.condition})"  # noqa: S608 (constants)

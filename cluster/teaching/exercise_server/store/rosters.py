@@ -7,29 +7,13 @@ from typing import NamedTuple
 
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.store import courses, exercises
-from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
+from cluster.teaching.exercise_server.store.courses import OF_PERSON, CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Admission, Selection
-
-_OF_PERSON = (
-    "exercise IN (SELECT exercise FROM offerings WHERE course = ?)"
-    " AND platform = ? AND context = ? AND external = ?"
-)
 
 
 class Work(NamedTuple):
-    """The numbers of a student's attempts and drafts."""
-
     attempts: int
     drafts: int
-
-
-class Place(NamedTuple):
-    """A course that has a student, or an exercise that has them outside any course."""
-
-    external: str
-    kind: str
-    name: str
-    id: str
 
 
 def set_admission(execute: Execute, course: CourseRecord, external: str, admission: Admission) -> None:
@@ -40,13 +24,12 @@ def set_admission(execute: Execute, course: CourseRecord, external: str, admissi
         (int(admission), course.id, external),
     )
     execute(
-        f"UPDATE students SET revoked = ? WHERE {_OF_PERSON}{condition}",  # noqa: S608 (constants)
+        f"UPDATE students SET revoked = ? WHERE {OF_PERSON}{condition}",  # noqa: S608 (constants)
         (int(admission), course.id, *course.key, external),
     )
 
 
 def list_dropped(execute: Execute, course: CourseRecord) -> set[str]:
-    """Return the ids of a course's dropped students."""
     rows = execute(
         "SELECT external FROM members WHERE course = ? AND revoked = ? UNION SELECT external"
         " FROM offerings JOIN students USING (exercise)"
@@ -58,18 +41,17 @@ def list_dropped(execute: Execute, course: CourseRecord) -> set[str]:
 
 def is_dropped(execute: Execute, course: CourseRecord, external: str) -> bool:
     """Whether a student was dropped; a platform's student has no row for an exercise before opening it."""
-    query = f"SELECT 1 FROM students WHERE {_OF_PERSON} AND revoked = ?"  # noqa: S608 (constants)
+    query = f"SELECT 1 FROM students WHERE {OF_PERSON} AND revoked = ?"  # noqa: S608 (constants)
     return bool(execute(query, (course.id, *course.key, external, int(Admission.DROPPED))).fetchall())
 
 
 def count_work(execute: Execute, selection: Selection) -> dict[int, Work]:
     """Return the work of some students, by their numbers."""
     query = (
-        "SELECT id, (SELECT count(*) FROM attempts WHERE student = students.id),"  # noqa: S608 (constants)
-        " (SELECT count(*) FROM drafts WHERE student = students.id)"
-        f" FROM students WHERE {selection.condition}"
+        "SELECT id, (SELECT count(*) FROM attempts WHERE student = students.id),"
+        " (SELECT count(*) FROM drafts WHERE student = students.id) FROM students WHERE {}"
     )
-    return {student: Work(*counts) for student, *counts in execute(query, selection.values).fetchall()}
+    return {student: Work(*counts) for student, *counts in selection.execute(execute, query).fetchall()}
 
 
 def list_outside_ids(execute: Execute, course: CourseRecord) -> set[str]:
@@ -81,8 +63,8 @@ def list_outside_ids(execute: Execute, course: CourseRecord) -> set[str]:
     return {external for (external,) in execute(query, (course.id, *exercises.NO_COURSE)).fetchall()}
 
 
-def list_places(execute: Execute, tenant: str) -> list[Place]:
-    """Return where a tenant has each student."""
+def list_places(execute: Execute, tenant: str) -> list[tuple[str, str, str, str]]:
+    """Return each student's id with the kind, name and id of their course, or else of their exercise."""
     rows = execute(
         "SELECT external, 'course', courses.name, courses.id FROM members JOIN courses ON courses.id = course"
         " WHERE tenant = ? UNION SELECT external, 'course', courses.name, courses.id"
@@ -92,11 +74,10 @@ def list_places(execute: Execute, tenant: str) -> list[Place]:
         " FROM students JOIN exercises ON exercises.id = exercise WHERE tenant = ? AND context = ''",
         (tenant, tenant, tenant),
     )
-    return sorted(map(Place._make, rows.fetchall()))
+    return sorted(map(tuple, rows.fetchall()))
 
 
 def erase_members(engine: Engine, course: CourseRecord, externals: Collection[str]) -> None:
-    """Delete students from a class list."""
     members = "members WHERE course = ? AND external IN ?"
     values = (course.id, list(externals))
     engine.execute(

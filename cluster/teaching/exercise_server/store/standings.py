@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from datetime import UTC, datetime
 from typing import NamedTuple
 
 import attrs
@@ -12,6 +11,7 @@ import msgspec
 
 from cluster.api.exercises import ATTEMPTS_MAX, GradeChange
 from cluster.api.gradebook import Score
+from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
@@ -68,20 +68,15 @@ class NewChange(NamedTuple):
 
 
 def list_recorded(execute: Execute, selection: Selection) -> dict[int, RecordedGrade]:
-    """Return the grades of some students."""
-    rows = execute(
-        "SELECT id, grade_points, grade_max, grade_source, grade_count"  # noqa: S608 (constants)
-        f" FROM students WHERE {selection.condition}",
-        selection.values,
-    ).fetchall()
-    return {student: RecordedGrade(*row) for student, *row in rows}
+    query = "SELECT id, grade_points, grade_max, grade_source, grade_count FROM students WHERE {}"
+    return {student: RecordedGrade(*row) for student, *row in selection.execute(execute, query).fetchall()}
 
 
 def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[str, ScoreRow]]:
     """Return for each selection of one course the recorded grades, by the students' ids."""
     columns_sql = f"external, name, revoked, grade_points, grade_max, {IS_WITHHELD}, {IS_UNMARKED}"
     query = f"SELECT {columns_sql} FROM students WHERE {{}} ORDER BY id"  # noqa: S608 (constants)
-    cursors = [execute(query.format(selection.condition), selection.values) for selection in selections]
+    cursors = [selection.execute(execute, query) for selection in selections]
     columns = []
     for cursor in cursors:
         column = {}
@@ -93,7 +88,6 @@ def list_scores(execute: Execute, selections: Sequence[Selection]) -> list[dict[
 
 
 def record(execute: Execute, grades: Mapping[int, RecordedGrade]) -> None:
-    """Replace some students' grades."""
     values = [
         (student, grade.points, grade.points_max, grade.source, grade.changes)
         for student, grade in grades.items()
@@ -133,11 +127,6 @@ def add_changes(execute: Execute, changes: Sequence[NewChange]) -> None:
     exercises.charge_all(execute, charges)
 
 
-def list_changes(execute: Execute, student: int) -> tuple[GradeChange, ...]:
-    """Return a student's history, oldest first."""
-    return tuple(list_histories(execute, [student])[student])
-
-
 def list_histories(execute: Execute, students: list[int]) -> dict[int, list[GradeChange]]:
     """Return the history of each student, oldest first."""
     query = (
@@ -146,19 +135,15 @@ def list_histories(execute: Execute, students: list[int]) -> dict[int, list[Grad
     )
     histories: dict[int, list[GradeChange]] = {student: [] for student in students}
     for student, created, *row in execute(query, (students,)).fetchall():
-        histories[student].append(GradeChange(datetime.fromtimestamp(round(created, 3), UTC), *row))
+        histories[student].append(GradeChange(convert_unix_time(created), *row))
     return histories
 
 
-def encode_outcomes(outcomes: Sequence[Outcome]) -> bytes:
-    """Return the stored form of outcomes."""
-    return msgspec.msgpack.encode(outcomes)
-
-
-def set_outcomes(execute: Execute, exercise: str, encoded: Mapping[int, bytes]) -> None:
+def set_outcomes(execute: Execute, exercise: str, outcomes: Mapping[int, Sequence[Outcome]]) -> None:
     """Replace the outcomes of some students of an exercise, even beyond the quota."""
-    if not encoded:
+    if not outcomes:
         return
+    encoded = {student: msgspec.msgpack.encode(each) for student, each in outcomes.items()}
     execute(
         "UPDATE exercises SET size = size + ?"
         " - (SELECT coalesce(sum(length(data)), 0) FROM outcomes WHERE student IN ?) WHERE id = ?",
@@ -172,25 +157,18 @@ def set_outcomes(execute: Execute, exercise: str, encoded: Mapping[int, bytes]) 
 
 
 def list_outcomes(execute: Execute, selection: Selection) -> dict[int, bytes]:
-    """Return the encoded outcomes of some students."""
-    query = (
-        "SELECT student, data FROM outcomes JOIN students ON students.id = student"  # noqa: S608 (constants)
-        f" WHERE {selection.condition}"
-    )
-    return {student: bytes(data) for student, data in execute(query, selection.values).fetchall()}
+    query = "SELECT student, data FROM outcomes JOIN students ON students.id = student WHERE {}"
+    return {student: bytes(data) for student, data in selection.execute(execute, query).fetchall()}
 
 
 def decode_outcomes(data: bytes) -> list[Outcome]:
-    """Read the stored form of outcomes."""
     return msgspec.msgpack.decode(data, type=list[Outcome])
 
 
 def set_stale(execute: Execute, selection: Selection, *, is_stale: bool) -> None:
     """Mark the grades of some students for the grade function, or remove the mark."""
-    execute(
-        f"UPDATE students SET is_stale = ? WHERE {selection.condition} AND is_stale <> ?",  # noqa: S608 (constants)
-        (int(is_stale), *selection.values, int(is_stale)),
-    )
+    mark = int(is_stale)
+    selection.execute(execute, "UPDATE students SET is_stale = ? WHERE is_stale <> ? AND {}", mark, mark)
 
 
 def set_stale_later(execute: Execute, times: Mapping[int, float]) -> None:
@@ -209,9 +187,7 @@ def mark_released(execute: Execute, now: float) -> None:
 def find_with_stale(execute: Execute, selections: Sequence[Selection]) -> Selection | None:
     """Return the first selection that has a marked student."""
     query = "SELECT 1 FROM students WHERE is_stale = 1 AND {} LIMIT 1"
-    cursors = {
-        selection: execute(query.format(selection.condition), selection.values) for selection in selections
-    }
+    cursors = {selection: selection.execute(execute, query) for selection in selections}
     marked = [selection for selection, cursor in cursors.items() if cursor.fetchall()]
     return next(iter(marked), None)
 

@@ -196,7 +196,9 @@ def test_a_backup_of_format_1_is_verified_and_restored(store, tmp_path):
 
 def test_exercises_survive_a_restore_and_are_sealed(store, tmp_path):
     jobs = open_store(store)
-    record = exercises.ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules())
+    record = exercises.ExerciseRecord(
+        "e", "ann", "bank", exercises.VersionRecord(1, "Bank", 10.0, True), Rules()
+    )
     with jobs.transaction():
         exercises.add_version(jobs.engine, record, b"the content")
         key = exercises.read_key(jobs.engine.execute)

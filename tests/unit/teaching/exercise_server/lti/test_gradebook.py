@@ -38,7 +38,7 @@ def count_tokens(world):
 
 
 def measure_backlog(world):
-    backlog = world.gateway.exercises.lti.sender.backlog
+    backlog = world.gateway.exercises.monitor.backlog
     return backlog.grades, backlog.refused
 
 

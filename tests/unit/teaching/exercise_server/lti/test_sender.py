@@ -57,11 +57,17 @@ def test_a_grade_outlasts_a_long_outage_and_is_shown_meanwhile(world):
     world.wait(3600)
     assert (times[1] - times[0], times[-1] - times[-2]) == (2, BACKOFF_MAX_S)
     assert "does not respond" in world.list_undelivered()["u1"]
-    sender = world.gateway.exercises.lti.sender
-    assert (sender.backlog.grades, sender.backlog.grades_s) == (1, 3600)
+    assert (
+        world.gateway.exercises.monitor.backlog.grades,
+        world.gateway.exercises.monitor.backlog.grades_s,
+    ) == (1, 3600)
     world.connect()
     world.wait(int(BACKOFF_MAX_S))
-    assert (list_scores(world), sender.backlog.grades, world.list_undelivered()) == ([1], 0, {})
+    assert (list_scores(world), world.gateway.exercises.monitor.backlog.grades, world.list_undelivered()) == (
+        [1],
+        0,
+        {},
+    )
 
 
 def test_a_late_request_does_not_replace_a_newer_score(world):
@@ -106,7 +112,7 @@ def test_a_refused_grade_is_counted_separately_and_retried(world, status, waitin
     world.earn(world.admit(), 1)
     times = intercept_scores(world, lambda _request: succeed((status, b"")))
     world.wait(10)
-    backlog = world.gateway.exercises.lti.sender.backlog
+    backlog = world.gateway.exercises.monitor.backlog
     assert (backlog.grades, backlog.refused, len(times)) == (waiting, refused, 4)
     assert str(status) in world.list_undelivered()["u1"]
 
@@ -123,5 +129,5 @@ def test_a_line_item_that_appears_later_gets_the_grade(world):
 def test_attempts_without_a_result_are_measured(world):
     world.submit(world.first)
     world.wait(4)
-    backlog = world.gateway.exercises.lti.sender.backlog
+    backlog = world.gateway.exercises.monitor.backlog
     assert (backlog.attempts, backlog.attempts_s) == (1, 4)

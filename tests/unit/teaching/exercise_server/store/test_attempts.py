@@ -8,10 +8,10 @@ from cluster.api.exercises import AttemptResult, AttemptSummary, Rules
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
 from cluster.teaching.exercise_server.service.queue import ATTEMPT_WAITS
 from cluster.teaching.exercise_server.store import attempts, exercises
-from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.purge import purge_exercises
 
-EXERCISE = ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules(attempts=2))
+EXERCISE = ExerciseRecord("e", "ann", "bank", VersionRecord(1, "Bank", 10.0, True), Rules(attempts=2))
 RESULT = AttemptResult(7.0, 10.0)
 
 
@@ -21,7 +21,7 @@ def engine(jobs):
         engine = jobs.engine
         assert exercises.add_version(engine, EXERCISE, b"first")
         assert exercises.enrol(engine, EXERCISE, [("s1", "One"), ("s2", "Two")])
-        first, second = exercises.list_students(engine.execute, "e")
+        first, second = exercises.select_students(engine.execute, exercises.Selection("e"))
         for student, number in ((first, 1), (first, 2), (second, 1)):
             summary = AttemptSummary(number, 1, datetime.fromtimestamp(100, UTC), "pending")
             attempts.add(engine.execute, [attempts.NewAttempt(student, summary, f"key {number}", b"files")])
@@ -66,13 +66,17 @@ def test_a_timeout_keeps_its_first_location_until_the_attempt_has_a_result(engin
 
 
 def test_a_tenant_without_a_held_attempt_comes_first(engine):
-    other = ExerciseRecord("f", "bob", "bank", "Bank", 1, 10.0, True, Rules())
+    other = ExerciseRecord("f", "bob", "bank", VersionRecord(1, "Bank", 10.0, True), Rules())
     exercises.add_version(engine, other, b"first")
     exercises.enrol(engine, other, [("s3", "Three")])
     summary = AttemptSummary(9, 1, datetime.fromtimestamp(100, UTC), "pending")
     attempts.add(
         engine.execute,
-        [attempts.NewAttempt(*exercises.list_students(engine.execute, "f"), summary, "", b"files")],
+        [
+            attempts.NewAttempt(
+                *exercises.select_students(engine.execute, exercises.Selection("f")), summary, "", b"files"
+            )
+        ],
     )
     claimed = [attempts.claim(engine.execute, 1, 100.0, 112.0, ())[0].tenant for _each in range(3)]
     assert claimed == ["ann", "bob", "ann"]
@@ -93,7 +97,9 @@ def test_only_the_first_result_of_an_attempt_is_stored(engine):
 def test_a_version_stays_while_a_pending_attempt_needs_it(engine):
     for version in (2, 3):
         exercises.add_version(
-            engine, ExerciseRecord("e", "ann", "bank", "Bank", version, 10.0, True, Rules()), b"new"
+            engine,
+            ExerciseRecord("e", "ann", "bank", VersionRecord(version, "Bank", 10.0, True), Rules()),
+            b"new",
         )
     assert [exercises.read_version(engine.execute, "e", each) for each in (1, 2, 3)] == [
         b"first",

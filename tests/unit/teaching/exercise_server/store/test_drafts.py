@@ -9,10 +9,15 @@ from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.store import drafts, exercises
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
-from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import (
+    OVERHEAD,
+    ExerciseRecord,
+    Selection,
+    VersionRecord,
+)
 from cluster.teaching.exercise_server.store.purge import purge_exercises
 
-EXERCISE = ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules())
+EXERCISE = ExerciseRecord("e", "ann", "bank", VersionRecord(1, "Bank", 10.0, True), Rules())
 DRAFT = DraftRecord("a", 1_800_000_000.125, b"\x00" * 100)
 
 
@@ -24,7 +29,7 @@ def add_student(engine):
 
 
 def save(engine, draft, deadline=None):
-    (student,) = exercises.list_students(engine.execute, "e")
+    (student,) = exercises.select_students(engine.execute, exercises.Selection("e"))
     earlier = drafts.read(engine.execute, student.id)
     drafts.write(engine.execute, [drafts.NewDraft(student, draft, earlier, deadline=deadline)])
 

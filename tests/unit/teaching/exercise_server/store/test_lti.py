@@ -6,9 +6,9 @@ from cluster.api.exercises import Rules
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.store import exercises, lti
-from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 
-EXERCISE = ExerciseRecord("e", "ann", "bank", "Bank", 1, 10.0, True, Rules())
+EXERCISE = ExerciseRecord("e", "ann", "bank", VersionRecord(1, "Bank", 10.0, True), Rules())
 
 
 @pytest.fixture
@@ -64,7 +64,7 @@ def test_line_items_are_bounded_and_deleted_with_their_exercise(engine):
 
 
 def test_an_activity_that_gets_another_exercise_no_longer_gets_the_grade_of_the_first(engine):
-    other = ExerciseRecord("f", "ann", "shop", "Shop", 1, 10.0, True, Rules())
+    other = ExerciseRecord("f", "ann", "shop", VersionRecord(1, "Shop", 10.0, True), Rules())
     exercises.add_version(engine, other, b"first")
     exercises.enrol(engine, other, [("u2", "Two"), ("u1", "One")], "https://lms.test", "c1")
     lti.add_line_item(engine, other, 2, "item", "tool")

@@ -10,9 +10,11 @@ from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.teaching.exercise_server.service.documents import parse_number
 from cluster.teaching.exercise_server.store import courses, exercises
-from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, VersionRecord
 
-EXERCISES = [ExerciseRecord(name, "ann", name, "Bank", 1, 10.0, True, Rules()) for name in "efg"]
+EXERCISES = [
+    ExerciseRecord(name, "ann", name, VersionRecord(1, "Bank", 10.0, True), Rules()) for name in "efg"
+]
 
 
 @pytest.fixture
@@ -68,7 +70,9 @@ def test_the_numbers_of_an_erased_student_are_not_given_out_again(jobs, monkeypa
     assert all(after[key] == "ann" for key, external in before.items() if external == "ann")
     assert all(parse_number(str(number)) == number for _table, number in after)
     with engine.transaction():
-        assert [each.external for each in exercises.list_students(engine.execute, "f")] == [
+        assert [
+            each.external for each in exercises.select_students(engine.execute, exercises.Selection("f"))
+        ] == [
             "ann",
             "zoe",
             "bo",

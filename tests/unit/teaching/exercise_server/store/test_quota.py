@@ -5,7 +5,7 @@ import pytest
 from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.teaching.exercise_server.store import exercises
-from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord
+from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, VersionRecord
 from cluster.teaching.exercise_server.store.quota import Space, has_room, list_quota_warnings
 
 
@@ -17,7 +17,9 @@ def engine(jobs):
 
 
 def fill(engine, tenant, size):
-    assert exercises.add_version(engine, ExerciseRecord(tenant, tenant, "e", "E", 1, 1.0, True, Rules()), b"")
+    assert exercises.add_version(
+        engine, ExerciseRecord(tenant, tenant, "e", VersionRecord(1, "E", 1.0, True), Rules()), b""
+    )
     exercises.charge(engine.execute, tenant, size - OVERHEAD)
 
 

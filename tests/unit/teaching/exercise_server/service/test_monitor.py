@@ -6,7 +6,7 @@ from cluster.api.drafts import DRAFT
 from cluster.api.gradebook import TEACHER_LINKS
 from cluster.config import GatewaySettings
 from cluster.core.health.faults import Fault, encode_trouble
-from cluster.teaching.exercise_server.service.quota_monitor import POLL_S
+from cluster.teaching.exercise_server.service.monitor import POLL_S
 from cluster.teaching.exercise_server.store.quota import REMEDY
 from cluster.wire.health import Cause
 from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
