@@ -31,6 +31,23 @@ def test_revealing_api_fails_the_test_that_reaches_it(java, code):
     assert run(java, code) == ["passed", "error", "passed"]
 
 
+@pytest.mark.parametrize(
+    "code",
+    [
+        "java.util.Locale.setDefault(java.util.Locale.GERMANY);",
+        "Thread.currentThread().interrupt();",
+        pytest.param(
+            "new java.util.concurrent.FutureTask<>(() -> 1).cancel(true);", marks=pytest.mark.lengthy
+        ),
+    ],
+)
+def test_api_that_ends_a_scanner_is_a_violation_only_if_the_tests_have_one(java, code):
+    reader = """class Rows { boolean has(java.io.File file) throws Exception {
+        return new java.util.Scanner(file).hasNextDouble(); } }"""
+    assert run(java, code) == ["passed"] * 3
+    assert run(java, code, {**TESTS, "Rows.java": reader}) == ["passed", "error", "passed"]
+
+
 def test_revealing_api_runs_in_tests_that_allow_it(java):
     assert run(java, '"a".intern();', allowed=("java.lang.String.intern",)) == ["passed"] * 3
 

@@ -26,7 +26,13 @@ from cluster.java.compile.tests_finder import TestClasses
 from cluster.java.unit_tests.headless_dialogs import guard_dialogs
 from cluster.java.unit_tests.jar_classes import JarClass
 from cluster.java.unit_tests.own_members import OwnMembers
-from cluster.java.unit_tests.safe_api import OF_OBJECT, find_rule, find_trace_reader, is_harmless_call
+from cluster.java.unit_tests.safe_api import (
+    OF_OBJECT,
+    find_rule,
+    find_scanner_stopper,
+    find_trace_reader,
+    is_harmless_call,
+)
 from cluster.java.vm.protocol import CompilerResponse, Tie
 from cluster.java.windows.screen_api import is_dialog
 from cluster.source.usage import find_closure
@@ -176,7 +182,8 @@ def analyze(
     classes = {name: each.data for name, each in jar_classes.items()} | {**answer.beside, **answer.classes}
     checks = count(1)
     members = OwnMembers(classes, scan.list_subtypes)
-    for use in chain(scan.check(), scan.check_traces() if protected else ()):
+    of_tests = [data for name, data in answer.classes.items() if 0 <= answer.origins.get(name, -1) < own]
+    for use in chain(scan.check(), scan.check_protected(of_tests) if protected else ()):
         if use is not None and not (use.reference and (yield from members.has(*use.reference))):
             uses.append(use)
         if next(checks) % _STEP == 0:
@@ -439,12 +446,12 @@ class _Scan:
         """Return a type and all its subtypes, once `check` has begun to yield reasons."""
         return _reach({name}, self._subtypes)
 
-    def check_traces(self) -> Iterator[_Use | None]:
-        """Check for the calls that yield a stack trace."""
+    def check_protected(self, of_tests: Collection[bytes]) -> Iterator[_Use | None]:
+        """Check for the calls that yield a stack trace, or stop a scanner of the tests' class files."""
         for user, references in self._references.items():
             for owner, member in references.members:
-                reader = find_trace_reader(owner, member)
-                yield _create_use(user, owner, member, reader) if reader else None
+                api_owner = find_trace_reader(owner, member) or find_scanner_stopper(member, of_tests)
+                yield _create_use(user, owner, member, api_owner) if api_owner else None
 
     def _check_class(self, user: str, internal_name: bytes) -> _Use | None:
         if internal_name.startswith(b"["):  # its class yields that of its elements

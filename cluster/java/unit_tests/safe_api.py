@@ -16,6 +16,7 @@ Holding an object is harmless, as every call is checked. No rule can withhold an
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 
 from cluster.java.compile import allowlist
 from cluster.java.compile.allowlist import ALL, Rule, all_but, only
@@ -277,6 +278,12 @@ _JAVAX_EXCEPTIONS = re.compile(rb"javax/(?!xml/)[\w/]+(Exception|Error)")
 _THROWABLE = only("""<init> addSuppressed getCause getLocalizedMessage getMessage getStackTrace getSuppressed
     initCause printStackTrace toString""")
 """A submission can declare a class in `javax` itself, which may inherit anything whatever its name."""
+_OPENS_FILE = re.compile(rb"\(Ljava/(io/File|nio/file/Path);[\w/;]*\)V")
+_SCANNER_STOPPERS = (
+    (b"setDefault:(Ljava/util/Locale", "java.util.Locale", re.compile(rb"hasNext(Double|Float|BigDecimal)")),
+    (b"interrupt:()V", "java.lang.Thread", _OPENS_FILE),
+    (b"cancel:(Z)Z", "java.util.concurrent.Future", _OPENS_FILE),
+)
 _JDBC_DRIVERS = """com.microsoft.sqlserver.jdbc.SQLServerDriver com.mysql.cj.jdbc.Driver com.mysql.jdbc.Driver
     oracle.jdbc.OracleDriver oracle.jdbc.driver.OracleDriver org.apache.derby.jdbc.ClientDriver
     org.apache.derby.jdbc.EmbeddedDriver org.h2.Driver org.hsqldb.jdbc.JDBCDriver org.hsqldb.jdbcDriver
@@ -300,6 +307,20 @@ def find_trace_reader(owner: bytes, member: bytes) -> str:
     if member.startswith((b"getStackTrace:()[", b"printStackTrace:(Ljava/io/Print")):
         return "java.lang.Thread" if owner == b"java/lang/Thread" else "java.lang.Throwable"
     return "java.lang.System" if owner == b"java/lang/System" and member.startswith(b"setErr:") else ""
+
+
+def find_scanner_stopper(member: bytes, tests: Collection[bytes]) -> str:
+    """Return the JDK class of a method that can end a `Scanner` of these class files early; empty for others.
+
+    A scanner reports neither a number of another locale nor an interrupted read, so a test's loop would
+    check nothing.
+    """
+    for start, owner, reading in _SCANNER_STOPPERS:
+        if member.startswith(start) and any(
+            b"java/util/Scanner" in data and reading.search(data) for data in tests
+        ):
+            return owner
+    return ""
 
 
 def find_rule(class_name: bytes) -> Rule | None:

@@ -275,7 +275,9 @@ def doubt_chosen_paths(rubric: Rubric) -> Iterator[Doubt]:
         find_chosen_paths(Mentions(assignment).test_code, own | rubric.policy.simple_names)
     ):
         cause = f"the tests open a path from the submission (in {names}), which could be {abbreviate(secret)}"
-        keep = confirm(f"path in {names}", "a submission can't choose that path, or returns all of it")
+        keep = confirm(
+            f"path in {names}", "a submission can't choose that path, or returns it as a path or string"
+        )
         yield Doubt(cause, (Answer("let the test choose the path, and pass it to the submission"), keep))
 
 

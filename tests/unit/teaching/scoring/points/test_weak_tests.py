@@ -25,6 +25,10 @@ def describe(*texts):
         ('Assertions.assertEquals(new Calc(1).name(f(2, ")")),\n"a", "why");', SWAPPED),
         ('Calc<Set<Long>> c = null; assertEquals("why", c.all().size(), -1);', SWAPPED),
         ("var c = new Calc(); assertEquals(c.isEmpty(), true);", SWAPPED),
+        ('assertEquals(Calc.lengths(List.of("q")), Map.of("q", 1));', SWAPPED),
+        ("assertEquals(Set.of(9, 7), Calc.top(all, 2));", "a sorted copy"),
+        ("assertEquals(new HashSet<>(List.of(9, 7)), Calc.top(all, 2));", "a sorted copy"),
+        ("assertThat(Calc.top(all, 2)).containsExactlyInAnyOrder(9, 7);", "a sorted copy"),
         ("assertThat(Calc.answer()).isEqualTo(49);", "to a variable"),
         ("assertThat(Calc.answer(), is('a'));", "to a variable"),
         ("assertEquals(new Money(5), Calc.add(2, 3));", "numbers and strings"),
@@ -48,6 +52,7 @@ def test_weak_test_gets_its_remedy(code, remedy):
     "code",
     [
         "assertEquals(49, Calc.answer());",
+        "assertEquals(List.of(7, 9), new ArrayList<>(new TreeSet<>(Calc.top(all, 2))));",
         "var all = ThreadLocalRandom.current(); f(1, ThreadLocalRandom.current().nextInt());",
         "@Mock Runnable step; var sink = mock(Sink.class);",
         'assertEquals("a", Calc.name(), "why");',
