@@ -27,7 +27,7 @@ STATUS_TEXTS = {
     411: "The request has no `Content-Length`.",
     413: "The request is too large.",
     415: "The content type is wrong.",
-    409: "The idempotency key belongs to another program or a deleted job, or a file has another hash.",
+    409: "The request conflicts with stored data, such as an idempotency key, a file or a student.",
     422: "The request breaks the schema or a limit.",
     426: "The request is no WebSocket handshake.",
     500: "Internal error.",
