@@ -11,6 +11,7 @@ from cluster.source.call_edges import CallEdges
 from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.folded_tokens import fold_tokens
 from cluster.source.java_text import find_imports
+from cluster.source.junit_source import declares_tests
 from cluster.source.lexer import strip_code
 from cluster.source.text_flow import ANYWHERE, Call, Node, TextFlow
 
@@ -93,6 +94,12 @@ def may_read_files(tests: Iterable[str]) -> bool:
     imports = {name for text in texts for name in find_imports(text)}
     has_readers = "Scanner" in words or any(_FILE_LIBRARY.match(name) for name in imports)
     return bool((has_readers and words & _PATHS) or words & _OWN_READERS)
+
+
+def may_have_secrets(sources: Iterable[str]) -> bool:
+    """Whether a source with tests names a method that reads files; much quicker than `sort_test_texts`."""
+    words = (word for text in sources if declares_tests(text) for word in find_identifiers(text))
+    return any(READING.fullmatch(f"Files.{word}") for word in words)
 
 
 def lists_folders(sources: Iterable[str]) -> bool:

@@ -27,6 +27,7 @@ from cluster.gateway.parsing.program_files import data_of, from_base64, program_
 from cluster.gateway.parsing.protection_request import add_default_trust, parse_protection
 from cluster.gateway.problems import invalid
 from cluster.limits import MIB, Limits
+from cluster.source.tested_files import may_have_secrets
 from cluster.wire.jobs import Helper, Input, Judging, TestCase, UnitTests, Upload
 
 OUTPUTS_MAX = 24 * MIB
@@ -237,8 +238,8 @@ def _unit_tests(request: RunRequest, maximum: Limits) -> Tests:
     data = data_of(requested.files, maximum.tmp_bytes, where)
     uploads = tuple(Upload(UploadTarget.UNIT_TESTS, sha256, name=name) for name, sha256 in data.uploaded)
     names = [*(file.name for file in data.files), *(upload.name for upload in uploads)]
-    secret = _choose_secret_files(requested, tests, names)
-    tests = msgspec.structs.replace(tests, sources=sources, files=data.files, secret_files=secret)
+    tests = msgspec.structs.replace(tests, sources=sources, files=data.files)
+    tests = msgspec.structs.replace(tests, secret_files=_choose_secret_files(requested, tests, names))
     return Tests(unit_tests=add_default_trust(tests), uploads=uploads)
 
 
@@ -247,7 +248,9 @@ def _choose_secret_files(
 ) -> tuple[str, ...] | None:
     """Return the value of `UnitTests.secret_files`, given the names of the tests' data files."""
     if isinstance(requested.secret_files, UnsetType):
-        return None if tests.protected and names and not tests.variants else ()
+        # During an update, a job that leaves the choice to its worker waits for updated nodes.
+        has_data = tests.protected and names and not tests.variants
+        return None if has_data and may_have_secrets(source.text for source in tests.sources) else ()
     where = "$.unit_tests.secret_files"
     if requested.secret_files and tests.variants:
         raise invalid(where, "variants have no secret files: leave out one of the two")

@@ -117,9 +117,16 @@ def test_separate_tests_are_protected_except_in_a_trace_and_trust_their_interfac
     [({}, None), ({"secret_files": ["d"]}, ("d",)), ({"secret_files": []}, ()), ({"protected": False}, ())],
 )
 def test_secret_files_need_a_worker_of_this_release(asked: dict[str, Any], secret: object) -> None:
-    program = read(unit_tests={"files": {"T.java": "class T {}", "d": "x"}, **asked})
+    test = 'class T { @org.junit.Test public void t() { new FileReader("d"); } }'
+    program = read(unit_tests={"files": {"T.java": test, "d": "x"}, **asked})
     assert program.unit_tests.secret_files == secret
     assert (level_need(LEVEL) in list_needs(program)) is (secret != ())
+
+
+def test_data_files_that_no_test_can_read_need_no_worker_of_this_release() -> None:
+    test = 'class T { @org.junit.Test public void t() { Calc.load("d"); } }'
+    program = read(unit_tests={"files": {"T.java": test, "d": "x"}})
+    assert level_need(LEVEL) not in list_needs(program)
 
 
 def test_secret_file_that_the_tests_lack_is_refused() -> None:
