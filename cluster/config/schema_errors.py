@@ -125,7 +125,8 @@ def _unknown(key: str, known: list[str], section: Place, elsewhere: Mapping[str,
     if near := difflib.get_close_matches(key, known, 1):
         return Fault(place, f"unknown key; did you mean `{near[0]}`?", (*section, near[0]))
     if right := elsewhere.get(key.rpartition(".")[2]):
-        return Fault(place, f"unknown key; did you mean `{written(right)}`?", right)
+        level = " at the top level" if right == (key,) else ""
+        return Fault(place, f"unknown key; did you mean `{written(right)}`{level}?", right)
     return Fault(place, f"unknown key; here are {', '.join(known)}", place)
 
 

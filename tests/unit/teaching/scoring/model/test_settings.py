@@ -30,6 +30,7 @@ from cluster.teaching.scoring.model.settings import (
         ("java:\n  verson: 21", r"java.verson: unknown key; did you mean `version`\? \(line 2\)"),
         ("java: '21'\nfiles: a", r"^assignment.yml: files: must be a list: `\[a\]` \(line 2\)$"),
         ("output_file: no", "output_file: .* put it in quotes"),
+        ("groups: [{name: x, tests: T, points: 1}]", "did you mean `name` at the top level"),
         ("output_fil: null", "unknown key; did you mean `output_file`"),
         ("points: null", "points: `null` is not allowed"),
         ("protected: true\nunprotected: true", "unprotected: it contradicts `protected`"),
