@@ -226,10 +226,13 @@ def read_points(results):
 def check_results_folder(grade, results, old_points):
     """Today's `grade` continues in the old folder, with the same points and no loss of a file."""
     files = set(results.rglob("*"))
+    with (results.parent / "task/assignment.yml").open("a") as settings:
+        settings.write("on_forbidden: stub\n")  # the changelog's step
     done = CliRunner().invoke(main, grade)
     assert done.exit_code == 0, done.output
     assert read_points(results) == old_points
-    assert {file for file in files if not file.exists()} == set()
+    assert {file.name for file in files if not file.exists()} == {"canvas.csv", "moodle.csv"}
+    assert {file.stem for file in results.glob("*.outdated")} == {"canvas.csv", "moodle.csv"}
 
 
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgresql", marks=postgres.needed)])
