@@ -148,6 +148,7 @@ def test_coin_flips_earn_nothing(client, tmp_path):
     flips = (f"@Test void flip{number}() {{ assertTrue(Math.random() < 0.5); }}" for number in range(100))
     files = {"shop/PriceTest.java": write_suite(*flips)}
     assert list_passed(client, SOLUTION, files) - list_passed(client, FAULTY, files)
+    made(tmp_path / "task", **{"assignment.yml": "faulty: {wrong_tests: 99}"})  # only repetition is tested
     result = grade(client, tmp_path, files)
     assert result.points == 0
     assert any("passes only sometimes" in each.message for each in result.parts[0].findings)
