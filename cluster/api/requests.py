@@ -11,7 +11,7 @@ import hashlib
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from functools import cache
-from typing import Any, Protocol, TypeVar
+from typing import Any, TypeVar
 
 import msgspec
 from msgspec import UNSET, UnsetType
@@ -34,14 +34,6 @@ Uploads = dict[str, bytes]
 
 _COPY_MIN = 64
 """Characters from which a reference is shorter than the content."""
-
-
-class GatewayFeatures(Protocol):
-    """The settings of a gateway that decide whether a field has an effect, as `Runtimes` reports them."""
-
-    @property
-    def share_jvm(self) -> bool:
-        """Whether tests may share a JVM."""
 
 
 class Explicit(tuple[str, ...]):
@@ -94,9 +86,9 @@ def merge(base: S, override: S) -> S:
     return replace(base, **list_given(override))
 
 
-def drop_unsupported(request: RunRequest, gateway: GatewayFeatures) -> RunRequest:
+def drop_unsupported(request: RunRequest, *, shares_jvm: bool) -> RunRequest:
     """Remove the fields that would change nothing on this gateway, so that they change no cache key."""
-    return request if gateway.share_jvm else replace(request, share_jvm=True)
+    return request if shares_jvm else replace(request, share_jvm=True)
 
 
 def encode_data(data: bytes, uploads: Uploads | None = None) -> Content:

@@ -13,8 +13,6 @@ from cluster.api.requests import (
     merge,
 )
 from cluster.api.schemas import JavaAsked, RunRequest, UnitTestsAsked
-from cluster.teaching.scoring.model.assignment import Environment
-from cluster.teaching.scoring.model.settings import JavaSettings
 
 
 def test_defaults_are_omitted_at_every_level_unless_they_are_explicit():
@@ -39,6 +37,6 @@ def test_merge_keeps_the_fields_that_the_override_does_not_set():
 
 
 def test_share_jvm_is_sent_only_to_a_gateway_that_shares():
-    gateways = [Environment(JavaSettings(), "", 1, share_jvm=each) for each in (True, False)]
-    sent = [encode_fields(drop_unsupported(RunRequest(share_jvm=False), each)) for each in gateways]
+    request = RunRequest(share_jvm=False)
+    sent = [encode_fields(drop_unsupported(request, shares_jvm=each)) for each in (True, False)]
     assert sent == [{"share_jvm": False}, {}]

@@ -204,7 +204,7 @@ class Tasks:
             share_jvm=program.share_jvm,
             limits=replace(self._common.limits, cpu_s=cpu_s),
         )
-        request = drop_unsupported(request, self._environment)
+        request = drop_unsupported(request, shares_jvm=self._environment.share_jvm)
         key = hash_json([self._identity, request, limit_s, rerun])
         validators = self._validators
         interaction = None

@@ -217,7 +217,7 @@ class CaseTasks:
             stop="first_failure" if settings.stop else UNSET,
             share_jvm=may_share_jvm(assignment),
         )
-        return drop_unsupported(request, self._environment)
+        return drop_unsupported(request, shares_jvm=self._environment.share_jvm)
 
     def _encode_helper(self, helper: ProvidedFiles | None) -> HelperAsked | UnsetType:
         if helper is None:
