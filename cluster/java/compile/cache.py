@@ -11,12 +11,13 @@ import attrs
 import msgspec
 
 from twisted.internet.defer import CancelledError, Deferred, succeed
-from twisted.internet.interfaces import IDelayedCall, IReactorTime
+from twisted.internet.interfaces import IReactorTime
 from twisted.python.failure import Failure
 
 from cluster.java.compile.compiler_process import Compiled, NoResponse
 from cluster.java.vm.protocol import CRASHED, CompilerOptions, CompilerResponse, SupportWithJars
 from cluster.limits import MIB
+from cluster.timer import Timer
 from cluster.wire.jobs import DEFAULT_OPTIONS, Options, Source
 from cluster.wire.traces import Tracing
 
@@ -45,7 +46,7 @@ class _Waiter:
     deadline: float
     scope: str
     result: Deferred[Compiled]
-    timer: IDelayedCall | None = None
+    timer: Timer
 
 
 @attrs.define(eq=False)
@@ -92,13 +93,9 @@ class CompilationCache:
             self._cache.move_to_end(key)
             self.hits += 1
             return succeed(found[0])
-        waiter: _Waiter
-
-        def leave(_: object) -> None:
-            self._leave(key, waiter)
-
         deadline = self._clock.seconds() + remaining_s
-        waiter = _Waiter(sources, options, limit_s, deadline, scope, Deferred(leave))
+        result: Deferred[Compiled] = Deferred(lambda _: self._leave(key, waiter))
+        waiter: _Waiter = _Waiter(sources, options, limit_s, deadline, scope, result, Timer(self._clock))
         self._join_or_start(key, waiter)
         return waiter.result
 
@@ -112,7 +109,7 @@ class CompilationCache:
             self.joined += 1
             compilation.waiters.append(waiter)
             left = max(waiter.deadline - self._clock.seconds(), 0)
-            waiter.timer = self._clock.callLater(left, self._expire, key, waiter)
+            waiter.timer.set(left, self._expire, key, waiter)
             return
         compilation = self._pending[key] = _Compilation(waiter, [waiter])
         left = waiter.deadline - self._clock.seconds()
@@ -128,7 +125,7 @@ class CompilationCache:
         waiter.result.callback(NoResponse.EXPIRED)
 
     def _leave(self, key: bytes, waiter: _Waiter) -> None:
-        _stop(waiter)
+        waiter.timer.cancel()
         compilation = self._pending.get(key)
         if compilation is None or waiter not in compilation.waiters:
             return
@@ -143,10 +140,10 @@ class CompilationCache:
         if isinstance(answer, CompilerResponse) and answer.status != CRASHED:
             self._store(key, answer)
         for waiter in compilation.waiters:
+            waiter.timer.cancel()
             if isinstance(answer, CompilerResponse) or waiter is compilation.owner:
-                _settle(waiter, answer)
+                waiter.result.callback(answer)
             else:  # the owner's limits ended the compilation; the other waiters have their own limits
-                _stop(waiter)
                 self._join_or_start(key, waiter)
 
     def _failed(self, failure: Failure, key: bytes, compilation: _Compilation) -> None:
@@ -154,7 +151,7 @@ class CompilationCache:
         if not compilation.waiters:
             failure.trap(CancelledError)
         for waiter in compilation.waiters:
-            _stop(waiter)
+            waiter.timer.cancel()
             waiter.result.errback(failure)
 
     def _store(self, key: bytes, answer: CompilerResponse) -> None:
@@ -203,13 +200,3 @@ def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> byt
             data = part.encode("utf-8", "surrogatepass")
             digest.update(len(data).to_bytes(8, "big") + data)
     return digest.digest()
-
-
-def _stop(waiter: _Waiter) -> None:
-    if waiter.timer is not None and waiter.timer.active():
-        waiter.timer.cancel()
-
-
-def _settle(waiter: _Waiter, answer: Compiled) -> None:
-    _stop(waiter)
-    waiter.result.callback(answer)

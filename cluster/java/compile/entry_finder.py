@@ -67,11 +67,10 @@ class EntryFinder:
         """
         work = partial(finding, tuple(answer.classes.values()), tuple(sources), tuple(answer.beside.values()))
         try:
-            found = await self.complete(answer, work)
+            return await self.complete(answer, work)
         except MalformedClass:
             answer.varies = True
             return TestClasses()
-        return found
 
     async def complete(self, answer: CompilerResponse, work: Work[T]) -> T:
         """Set `answer.varies`, and do `work` on its classes."""

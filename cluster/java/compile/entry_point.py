@@ -19,6 +19,7 @@ from cluster.java.compile.classfile import (
     MalformedClass,
     Method,
     parsing,
+    run_steps,
 )
 from cluster.java.compile.line_numbers import read_lines
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS, SHORT_MAIN, WRONG_MAIN, Hint, quote_code
@@ -131,13 +132,7 @@ def choose(
         expected: binary name of the class that `java NAME` would start. Unless a class is `wanted`, no other
             one starts if this one exists. If it is not empty, `main` comes before `run()`.
     """
-    steps = choosing(classes, wanted, files, beside, expected)
-    while True:
-        try:
-            next(steps)
-        except StopIteration as end:
-            chosen: Entry | NoEntry = end.value
-            return chosen
+    return run_steps(choosing(classes, wanted, files, beside, expected))
 
 
 def choosing(

@@ -24,6 +24,7 @@ from cluster.java.compile.classfile import (
     read_attributes,
 )
 from cluster.source.junit_marks import JUNIT3_PREFIX, may_mark_test
+from cluster.source.name_patterns import outermost
 from cluster.source.usage import find_closure
 
 _NESTED = "org.junit.jupiter.api.Nested"
@@ -149,18 +150,14 @@ def finding(
     for found in own:
         is_fixture = found.name in reached and not found.own_flags & INTERFACE and found.name in of_tests
         if is_fixture or program.declares_tests(found):
-            secret.add(_outermost(found.name))
+            secret.add(outermost(found.name))
         yield
     return TestClasses(
         tuple(with_tests or suites),
         tuple(ignored),
-        frozenset(found.name for found in own if _outermost(found.name) in secret),
+        frozenset(found.name for found in own if outermost(found.name) in secret),
         {name: found.above for name, found in by_name.items()},
     )
-
-
-def _outermost(name: str) -> str:
-    return name.partition("$")[0]
 
 
 def _source(found: _Class) -> str:
