@@ -20,12 +20,7 @@ from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import unquote_to_bytes
 
 from twisted.internet.address import IPv4Address, IPv6Address
-from twisted.internet.interfaces import (
-    IAddress,
-    IDelayedCall,
-    IHalfCloseableProtocol,
-    ITCPTransport,
-)
+from twisted.internet.interfaces import IAddress, IHalfCloseableProtocol, ITCPTransport
 from twisted.python.failure import Failure
 from twisted.web.http import HTTPChannel
 from twisted.web.server import Request
@@ -498,7 +493,7 @@ class BoundedRequest(Request):
         self._body_refusal: Reply | None = None
         self._refused = False
         """All of the response is known, whatever else arrives of the request."""
-        self._linger: IDelayedCall | None = None
+        self._linger = Timer(channel.site.reactor)
 
     def gotLength(self, length: int | None) -> None:
         """Check the headers: refuse a body that is known to be too large, or that need not be read."""
@@ -548,12 +543,12 @@ class BoundedRequest(Request):
         if not self._refused:
             super().requestReceived(command, path, version)
             return
-        self._stop_lingering()
+        self._linger.cancel()
         self.finish()
 
     def connectionLost(self, reason: Failure) -> None:
         """Release what the request holds, as its client is gone."""
-        self._stop_lingering()
+        self._linger.cancel()
         self._release()
         super().connectionLost(reason)
 
@@ -641,16 +636,7 @@ class BoundedRequest(Request):
         if waits:
             self.channel.loseConnection()
         else:
-            self._linger = self._server.reactor.callLater(LINGER_S, self._abort)
-
-    def _abort(self) -> None:
-        self._linger = None
-        self.channel.disconnect()
-
-    def _stop_lingering(self) -> None:
-        if self._linger is not None:
-            self._linger.cancel()
-            self._linger = None
+            self._linger.set(LINGER_S, self.channel.disconnect)
 
     def _release(self) -> None:
         self._server.bodies.release(self._holder, self._held)
