@@ -64,13 +64,6 @@ class Keyring:
             raise ConfigError(*problems)
         return cls(keys)
 
-    @classmethod
-    def generate(cls, secret: bytes, key_id: int = 1) -> Self:
-        """Make a keyring of one new key; `secret` is 32 random bytes from the operating system."""
-        if len(secret) != KEY_BYTES:
-            raise ValueError(f"a key has {KEY_BYTES} bytes, not {len(secret)}")
-        return cls({key_id: secret})
-
     def to_text(self) -> str:
         """Return the key file's content."""
         lines = [

@@ -161,7 +161,7 @@ def create_key_file(path: Path) -> None:
     if path.exists():
         load_keyring(path)
         return
-    _write(path, Keyring.generate(secrets.token_bytes(KEY_BYTES)).to_text().encode(), SECRET_MODE)
+    _write(path, Keyring({1: secrets.token_bytes(KEY_BYTES)}).to_text().encode(), SECRET_MODE)
 
 
 def _load_authority(directory: Path, cluster: str) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:

@@ -177,7 +177,7 @@ def test_g6_the_largest_payload_fits_a_datagram() -> None:
 
 
 def test_a_key_file_survives_the_round_trip_and_its_repr_keeps_the_secret() -> None:
-    keyring = Keyring.generate(NEW)
+    keyring = Keyring({1: NEW})
     assert Keyring.from_text(keyring.to_text()) == keyring
     assert NEW.hex() not in repr(keyring)
     assert repr(NEW)[2:10] not in repr(keyring)
