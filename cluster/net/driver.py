@@ -109,7 +109,6 @@ class Driver:
         self._pause_until = 0.0
 
     def start(self) -> None:
-        """Start the core."""
         self._is_running = True
         self._run_turn(self._core.start)
 

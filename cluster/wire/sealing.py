@@ -149,7 +149,6 @@ class ReplayFilter:
     """Detects replayed datagrams by each sender's newest boot and a sliding window of its sequences (N6)."""
 
     def __init__(self) -> None:
-        """Begin without any sender."""
         self._newest: dict[int, _SenderState] = {}
 
     def find_drop_reason(self, sender: int, boot: int, sequence: int) -> str:

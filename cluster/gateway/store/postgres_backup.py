@@ -75,7 +75,6 @@ class Database:
         return psycopg.RawCursor(self._connection).execute(number_placeholders(statement), parameters)
 
     def has_table(self, name: str) -> bool:
-        """Return whether there is such a table."""
         return bool(self.execute("SELECT 1 WHERE to_regclass(?) IS NOT NULL", (name,)).fetchall())
 
     def list_columns(self) -> dict[str, list[str]]:
@@ -91,7 +90,6 @@ class Database:
             yield from copy.rows()
 
     def write_rows(self, table: str, columns: Mapping[str, str], rows: Iterable[_Row]) -> None:
-        """Add rows to a table."""
         with self._copy(table, columns, "FROM STDIN") as copy:
             for row in rows:
                 try:

@@ -114,7 +114,6 @@ class Result:
         return self.rows or []
 
     def fetchone(self) -> Row | None:
-        """Return the first row."""
         return next(iter(self), None)
 
     def __iter__(self) -> Iterator[Row]:

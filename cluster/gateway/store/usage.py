@@ -41,7 +41,6 @@ class Usage:
         self._quotas = {"jobs": self.stored, "pending": self.pending}
 
     def get(self, key: Key) -> Tally:
-        """Return a tally."""
         scope, name = key
         if scope == "kind":
             return self.kinds[name], 0

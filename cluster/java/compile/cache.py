@@ -100,7 +100,6 @@ class CompilationCache:
         return waiter.result
 
     def clear(self) -> None:
-        """Forget all cached responses."""
         self._cache.clear()
         self._size = 0
 

@@ -100,7 +100,6 @@ class ByteCursor:
 
     @property
     def size(self) -> int:
-        """Number of all bytes."""
         return len(self.data)
 
     @property
@@ -114,7 +113,6 @@ class ByteCursor:
         return self._parts % _STEP == 0
 
     def take(self, count: int) -> bytes:
-        """Read so many bytes."""
         end = self._at + count
         if end > len(self.data):
             raise MalformedClass("truncated")
@@ -204,7 +202,6 @@ class Pool:
         return index
 
     def text(self, index: int) -> str:
-        """Return the text with this number."""
         if (known := self._decoded.get(index)) is not None:
             return known
         if index not in self.texts:

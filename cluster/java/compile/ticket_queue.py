@@ -18,11 +18,9 @@ class TicketQueue:
         self._last_served: str | None = None
 
     def __iter__(self) -> Iterator[Ticket]:
-        """Iterate over all tickets."""
         return (ticket for tickets in self._tickets.values() for ticket in tickets)
 
     def __len__(self) -> int:
-        """Return the number of tickets."""
         return sum(map(len, self._tickets.values()))
 
     def append(self, ticket: Ticket) -> None:

@@ -41,7 +41,6 @@ class Disk:
         os.fsync(fd)
 
     def close(self, fd: int) -> None:
-        """Close the file."""
         os.close(fd)
 
     def rename(self, source: Path, target: Path) -> None:

@@ -162,7 +162,6 @@ class Channel(Protocol):
 
     @property
     def queued_bytes(self) -> int:
-        """The bytes that wait to be sent."""
         return self._queue.size
 
     # --- connection and handshake ------------------------------------------------------------------

@@ -136,7 +136,6 @@ class DialState:
     """State of dialling from `Dial` until `StopDialling`: one attempt, channel or backoff at a time."""
 
     def __init__(self, to: NodeId, clock: IReactorTime) -> None:
-        """Start without an attempt, channel or backoff."""
         self.to = to
         self.failures = 0
         self.attempt: Deferred[IProtocol] | None = None
@@ -155,7 +154,6 @@ class DialState:
             self.last_error = f"node {self.to}: {reason}"
 
     def cancel(self) -> None:
-        """Cancel the attempt and the timer."""
         self.timer.cancel()
         attempt = self.attempt
         self.attempt = None
@@ -172,7 +170,6 @@ class _ChannelFactory(ServerFactory):
         self._build = build
 
     def buildProtocol(self, addr: IAddress | None) -> Channel:
-        """Make the channel for a new connection."""
         return self._build(str(getattr(addr, "host", "")))
 
 
@@ -484,7 +481,6 @@ class Channels:
             self._feed(ChannelProgressed(channel.number))
 
     def on_frame_dropped(self, frame: Frame) -> None:
-        """Count the dropped frame."""
         self.dropped[type(frame).__name__] += 1
 
     def on_channel_broken(self, channel: Channel, reason: str, fault: str) -> None:

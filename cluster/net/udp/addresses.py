@@ -57,7 +57,6 @@ class Addresses:
         self._is_running = False
 
     def get(self, node: NodeId) -> str | None:
-        """The node's address, if it is known."""
         return self._addresses.get(node)
 
     def set_hosts(self, hosts: Mapping[NodeId, str]) -> None:
