@@ -11,7 +11,6 @@ from cluster.source.call_edges import CallEdges
 from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.folded_tokens import fold_tokens
 from cluster.source.java_text import find_imports
-from cluster.source.junit_source import declares_tests
 from cluster.source.lexer import strip_code
 from cluster.source.text_flow import ANYWHERE, Call, Node, TextFlow
 
@@ -98,6 +97,8 @@ def may_read_files(tests: Iterable[str]) -> bool:
 
 def may_have_secrets(sources: Iterable[str]) -> bool:
     """Whether a source with tests names a method that reads files; much quicker than `sort_test_texts`."""
+    from cluster.source.junit_source import declares_tests  # needs `attrs`, which `run` does not load
+
     words = (word for text in sources if declares_tests(text) for word in find_identifiers(text))
     return any(READING.fullmatch(f"Files.{word}") for word in words)
 
