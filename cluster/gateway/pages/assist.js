@@ -1,6 +1,6 @@
 // The compiler's diagnostics and completions while the user types. Passing failures show nothing.
 
-import { awaitRelease } from "./dom.js";
+import { awaitRelease, sleep } from "./dom.js";
 import { toDiagnostics } from "./hints.js";
 import { isSource, javaField, namelessSource } from "./project.js";
 
@@ -15,9 +15,6 @@ const PAUSE_MS = { first: 8000, min: 1000, max: 30_000 };
 /** From this pause on, completions that the user has not asked for keep it too. */
 const BUSY_MS = 4000;
 const WRONG_FILE_NAME = "compiler.err.class.public.should.be.in.file";
-
-/** @param {number} milliseconds */
-const sleep = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));
 
 /** The compiler would not see the project's own jars, and report their classes as missing.
  * @param {Project} project */

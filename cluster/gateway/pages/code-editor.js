@@ -1,7 +1,7 @@
 // The editor: one CodeMirror view, and for each file a state with its undo history and diagnostics.
 
 import { completion } from "./completion.js";
-import { el } from "./dom.js";
+import { announce, el } from "./dom.js";
 import { HIGHLIGHTING } from "./highlighting.js";
 import { addImport } from "./java-text.js";
 import * as cm from "./libraries.js";
@@ -53,8 +53,7 @@ function goToNextProblem(view) {
     if (from <= selection.main.from && selection.main.from <= to)
       problems.push(`Line ${doc.lineAt(from).number}, ${severity}: ${message}.`);
   });
-  const detail = problems.join(" ") || "This file has no problems.";
-  view.dom.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
+  announce(view.dom, problems.join(" ") || "This file has no problems.");
   return true;
 }
 

@@ -4,7 +4,7 @@
 // view, so the amount of output does not slow the page down.
 
 import { AnsiParser } from "./ansi.js";
-import { button, el } from "./dom.js";
+import { button, el, VERBATIM } from "./dom.js";
 import { foldFrames, isFrame } from "./frames.js";
 import { Screen } from "./screen.js";
 
@@ -86,10 +86,8 @@ export class Console {
     id: "input",
     type: "text",
     "aria-label": "Input for the program",
-    autocomplete: "off",
-    autocapitalize: "off",
+    ...VERBATIM,
     autocorrect: "off",
-    spellcheck: "false",
     enterkeyhint: "send",
     hidden: true,
   });

@@ -1,6 +1,6 @@
 // Dialogs, menus and notices.
 
-import { button, el, icon, iconButton } from "./dom.js";
+import { button, el, icon, iconButton, VERBATIM } from "./dom.js";
 
 /** Pixels. With less room below its button, a menu covers the button. */
 const MENU_HEIGHT_MIN = 140;
@@ -48,7 +48,7 @@ export function openDialog(parent, { title, text, id, content = [], leave = "Can
 /** Ask for one line of text; null if the user cancels.
  * @type {(parent: ParentNode, question: Question) => Promise<string | null>} */
 export async function ask(parent, { title, text, label, confirm, value = "", type = "text", check }) {
-  const input = el("input", { type, value, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
+  const input = el("input", { type, value, ...VERBATIM });
   const error = el("p", { class: "bad", role: "alert" });
   const submit = () => {
     error.textContent = check?.(input.value.trim()) ?? "";

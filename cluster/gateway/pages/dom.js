@@ -32,6 +32,9 @@ export const svg = (name, attributes = {}, ...children) =>
 /** @param {string} id */
 export const $ = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** The attributes of a field for code or names, which the browser must not correct. */
+export const VERBATIM = { autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
+
 /** The attribute of a button that people click several times in a row, such as Next. */
 export const REPEATS = { "data-repeats": true };
 
@@ -51,10 +54,18 @@ export function redraw(container, ...content) {
   container.querySelectorAll("button")[index]?.focus();
 }
 
+/** @param {number} milliseconds */
+export const sleep = (milliseconds) => new Promise((resolve) => setTimeout(resolve, milliseconds));
+
+/** Tell screen readers of a text, through the announcer of the element's playground.
+ * @type {(element: Element, detail: string) => unknown} */
+export const announce = (element, detail) =>
+  element.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
+
 /** Wait until no button of a container is pressed. A redraw during a click would drop that click.
  * @param {HTMLElement} container */
 export async function awaitRelease(container) {
-  while (container.querySelector("button:active")) await new Promise((resolve) => setTimeout(resolve, 50));
+  while (container.querySelector("button:active")) await sleep(50);
 }
 
 const ICONS = {

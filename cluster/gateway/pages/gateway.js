@@ -1,6 +1,7 @@
 // Requests to a gateway. A token is kept until the tab closes, and is sent to this gateway only.
 
 import { ask } from "./dialogs.js";
+import { sleep } from "./dom.js";
 import { read, write } from "./storage.js";
 
 /** The gateway that served this script, with its path prefix. */
@@ -68,7 +69,7 @@ export class Gateway extends EventTarget {
   async explainWait(isWaiting, show) {
     let shown = "";
     do {
-      await new Promise((resolve) => setTimeout(resolve, PREPARATION_POLL_MS));
+      await sleep(PREPARATION_POLL_MS);
       if (!isWaiting()) return;
       // Without a credential, which may be a student's.
       const signal = AbortSignal.timeout(TIMEOUT_MS);

@@ -1,7 +1,7 @@
 // A playground: a workspace and a runner, with their toolbar and the saved project.
 
 import { Notice } from "./dialogs.js";
-import { button, el, icon } from "./dom.js";
+import { button, el, icon, VERBATIM } from "./dom.js";
 import { contentOf, hasOnlyTests, isTest, stemOf } from "./project.js";
 import { Runner } from "./runner.js";
 import { SavedProjects } from "./saved.js";
@@ -42,14 +42,7 @@ export class Playground {
     icon("test"),
     "Test",
   );
-  #args = el("input", {
-    id: "args",
-    type: "text",
-    spellcheck: "false",
-    autocomplete: "off",
-    autocapitalize: "off",
-    placeholder: 'one "two words" three',
-  });
+  #args = el("input", { id: "args", type: "text", ...VERBATIM, placeholder: 'one "two words" three' });
   #stdin = el("textarea", {
     id: "stdin",
     rows: 3,

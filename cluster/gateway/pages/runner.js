@@ -2,7 +2,7 @@
 
 import { Connection } from "./connection.js";
 import { Console } from "./console.js";
-import { button, download, el, icon, iconButton } from "./dom.js";
+import { announce, button, download, el, icon, iconButton } from "./dom.js";
 import { foldText } from "./frames.js";
 import {
   capitalize,
@@ -423,8 +423,7 @@ export class Runner extends EventTarget {
 
   /** @param {(string | null)[]} parts */
   #announce(...parts) {
-    const detail = parts.filter(Boolean).join(" ").trim();
-    this.element.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
+    announce(this.element, parts.filter(Boolean).join(" ").trim());
   }
 
   /** @param {ProgramResult | null} result */
@@ -454,8 +453,8 @@ export class Runner extends EventTarget {
   #setStatus(text, kind) {
     if (text !== this.#verdict.textContent) {
       clearTimeout(this.#lastingTimer);
-      const announce = () => this.#announce(`${text}.`, this.#message.textContent, this.#console.tail);
-      if (kind === "busy") this.#lastingTimer = setTimeout(announce, LASTING_MS);
+      const report = () => this.#announce(`${text}.`, this.#message.textContent, this.#console.tail);
+      if (kind === "busy") this.#lastingTimer = setTimeout(report, LASTING_MS);
     }
     this.#verdict.textContent = text;
     this.#verdict.className = kind;

@@ -1,16 +1,11 @@
 // The editor of a gateway that was installed without its libraries: a plain text area.
 
-import { el } from "./dom.js";
+import { el, VERBATIM } from "./dom.js";
 import { offsetOf } from "./text.js";
 
 /** @type {(parent: HTMLElement, hooks: EditorHooks) => Editor} */
 export function createEditor(parent, hooks) {
-  const area = el("textarea", {
-    spellcheck: "false",
-    autocapitalize: "off",
-    autocomplete: "off",
-    wrap: "off",
-  });
+  const area = el("textarea", { ...VERBATIM, wrap: "off" });
   /** @type {ProjectFile} */
   let shown;
   const changed = () => {

@@ -2,7 +2,7 @@
 
 import { Assistant } from "./assist.js";
 import { ask, menu } from "./dialogs.js";
-import { button, download, el, icon, iconButton, redraw } from "./dom.js";
+import { announce, button, download, el, icon, iconButton, redraw } from "./dom.js";
 import { drawJavaButton } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
@@ -428,7 +428,7 @@ export class Workspace extends EventTarget {
     const detail = first
       ? `${count(errors.length, "error")}. ${place}${shortenMessage(first.message)}.`
       : "No errors.";
-    this.element.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
+    announce(this.element, detail);
   }
 
   #toggleProblems() {

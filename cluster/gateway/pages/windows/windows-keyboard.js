@@ -1,7 +1,7 @@
 // The keyboard of the windows. A hidden text area has the focus, since only such an element gets composed
 // text, pasted text and an on-screen keyboard.
 
-import { el } from "./dom.js";
+import { el, VERBATIM } from "./dom.js";
 import { CTRL, findKey, findLocation, modifiersOf, translateKey } from "./windows-keys.js";
 
 export const LEAVE_HINT = "Shift+Esc leaves the windows";
@@ -24,10 +24,8 @@ export class Keyboard {
     rows: 1,
     "aria-label": `Keyboard of the program. ${LEAVE_HINT}`,
     inputmode: "none",
-    autocomplete: "off",
-    autocapitalize: "off",
+    ...VERBATIM,
     autocorrect: "off",
-    spellcheck: "false",
   });
   #hooks;
   /** The keys that are down, by their positions.

@@ -16,7 +16,7 @@
 
 import { confirm, menu } from "./dialogs.js";
 import { downloadProject } from "./disk.js";
-import { button, el, icon, redraw } from "./dom.js";
+import { announce, button, el, icon, redraw, sleep } from "./dom.js";
 import {
   deductPenalty,
   describePenalty,
@@ -310,7 +310,7 @@ export class Assignment {
 
   /** @param {string} detail */
   #announce(detail) {
-    if (detail !== this.#announced) this.#root.dispatchEvent(new CustomEvent("announce", { detail }));
+    if (detail !== this.#announced) announce(this.#root, detail);
     this.#announced = detail;
   }
 
@@ -376,7 +376,7 @@ export class Assignment {
           this.#refresh();
         if (!wait) this.#side.scrollTop = 0;
         if (attempt.status !== "pending") return;
-        if (wait) await new Promise((resolve) => setTimeout(resolve, POLL_DELAY_MS)); // a busy gateway does not wait
+        if (wait) await sleep(POLL_DELAY_MS); // a busy gateway does not wait
       }
     } catch (error) {
       if (this.#shown !== number) return;

@@ -4,7 +4,7 @@ import { drawRemarks, drawReport, mentionWarnings, summarizeReport } from "./che
 import { Comparison } from "./comparison.js";
 import { confirm, menu, Notice } from "./dialogs.js";
 import { describeConverted } from "./disk.js";
-import { button, download, el, icon } from "./dom.js";
+import { announce, button, download, el, icon } from "./dom.js";
 import { askDoubts } from "./doubts.js";
 import { FolderCode } from "./folder-code.js";
 import { FolderPoints } from "./folder-points.js";
@@ -320,8 +320,7 @@ export class AuthorScreen {
     this.#update({ check, side: "report" });
     if (check.kind !== "running") this.#report.scrollIntoView({ block: "nearest" });
     const refusal = [...this.#report.querySelectorAll("#refusal > :is(h2, pre)")];
-    const detail = announcement ?? refusal.map(({ textContent }) => textContent).join(". ");
-    this.#report.dispatchEvent(new CustomEvent("announce", { detail, bubbles: true }));
+    announce(this.#report, announcement ?? refusal.map(({ textContent }) => textContent).join(". "));
   }
 
   /** The fields and the text of assignment.yml must agree before the teacher goes from one to the other.

@@ -1,6 +1,6 @@
 // The time that is left for a submission. It follows the gateway's clock, since a student's may be wrong.
 
-import { el } from "./dom.js";
+import { announce, el } from "./dom.js";
 import { findLateEnd, formatDate, hasPassed } from "./grade-notes.js";
 import { count } from "./text.js";
 
@@ -66,7 +66,7 @@ export class Countdown {
     const end = refusal ? null : this.#isLate ? findLateEnd(rules) : rules.deadline;
     const isMoved = end !== this.#end && !isFirst;
     this.#end = end;
-    if (end && isMoved) this.#announce(`Submit by ${formatDate(end)}.`);
+    if (end && isMoved) announce(this.#root, `Submit by ${formatDate(end)}.`);
     this.#tick();
   }
 
@@ -84,14 +84,9 @@ export class Countdown {
     }
     if (due > this.#warnings) {
       const reminder = this.#isUnsubmitted ? " Your code is not submitted." : "";
-      this.#announce(`${spellLeft(seconds)} left${purpose}.${reminder}`);
+      announce(this.#root, `${spellLeft(seconds)} left${purpose}.${reminder}`);
     }
     this.#warnings = due;
     if (seconds > 0) this.#timer = setTimeout(() => this.#tick(), 1000 * (seconds % 1) + 10);
-  }
-
-  /** @param {string} detail */
-  #announce(detail) {
-    this.#root.dispatchEvent(new CustomEvent("announce", { detail }));
   }
 }

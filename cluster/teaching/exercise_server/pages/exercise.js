@@ -2,7 +2,7 @@
 
 import { Assignment, explainRefusal } from "./assignment.js";
 import { Countdown } from "./countdown.js";
-import { $, button, el } from "./dom.js";
+import { $, button, el, sleep } from "./dom.js";
 import { DraftPanel } from "./draft-panel.js";
 import { Drafts } from "./drafts.js";
 import { parseLink } from "./exercise-link.js";
@@ -37,7 +37,7 @@ async function waitForOpening(gateway) {
     const text = `${explainRefusal(view)}${closed ? "" : " This page will show it then."}`;
     showState(closed ? "Closed" : "Not open yet", text, "empty");
     const delay = Math.min(remaining, OPENING_POLL_MS) + 1000 * Math.random();
-    await new Promise((resolve) => setTimeout(resolve, delay));
+    await sleep(delay);
   }
 }
 

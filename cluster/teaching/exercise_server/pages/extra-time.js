@@ -1,5 +1,6 @@
 // The dialog that gives several students extra minutes. Each student gets an ordinary extension.
 
+import { sleep } from "./dom.js";
 import { checkListField, editFields, numberField } from "./forms.js";
 import { formatError, nameStudent } from "./grade-notes.js";
 import { exercisePath, hasStatus } from "./requests.js";
@@ -30,7 +31,7 @@ export function giveExtraTime({ root, gateway }, exercise, students) {
       } catch (error) {
         if (!hasStatus(error, 429)) throw error;
       }
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      await sleep(RETRY_MS);
     }
   };
 

@@ -1,7 +1,7 @@
 // The dialog of a regrade: its progress, who gains and loses, and the teacher's decision.
 
 import { openDialog } from "./dialogs.js";
-import { button, el } from "./dom.js";
+import { button, el, sleep } from "./dom.js";
 import { formatError, formatPoints, scalePoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
 import { drawGradeTable, drawShare } from "./preview.js";
@@ -143,7 +143,7 @@ export async function reviewRegrade({ root, gateway }, place, withCourses) {
         progress.hidden = status.hidden = !regrade;
       }
       if (regrade?.state !== "running") break;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
     again.disabled = false;
   };

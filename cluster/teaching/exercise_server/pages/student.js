@@ -1,5 +1,6 @@
 // A student's requests. The credential comes from the link's fragment, and is sent only as a token.
 
+import { sleep } from "./dom.js";
 import { fileNameFor } from "./java-text.js";
 import { ExerciseGateway, GatewayError, UNREACHABLE } from "./requests.js";
 import { readResponse } from "./wording.js";
@@ -124,7 +125,7 @@ export class StudentGateway extends ExerciseGateway {
       }
       retrying?.();
       // With jitter, so that a class does not come back all at once.
-      await new Promise((resolve) => setTimeout(resolve, 1000 * delay * (1 + Math.random() / 2)));
+      await sleep(1000 * delay * (1 + Math.random() / 2));
     }
   }
 
