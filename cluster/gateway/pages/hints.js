@@ -25,6 +25,9 @@ const REMEDIES = {
 export const capitalize = (text) =>
   /^[\w/-]+\.\w/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
+/** @param {EditorDiagnostic} diagnostic */
+export const isError = ({ severity }) => severity === "error";
+
 /** @param {Hint} hint */
 export const preventsStart = ({ code }) => NOT_STARTED.includes(code);
 
@@ -40,6 +43,10 @@ export const drawText = (text) =>
 /** @type {(java: number, action: () => void) => HTMLButtonElement} */
 export const drawJavaButton = (java, action) => button({ class: "fix" }, action, `Use Java ${java}`);
 
+/** @type {(view: SourceView, place: {file: ProjectFile, line: number}, label?: string) => HTMLElement} */
+export const drawLineLink = (view, { file, line }, label = `${baseName(file.name)}:${line}`) =>
+  button({ class: "link" }, () => view.goTo(file, line), label);
+
 /** Draw a hint with a link to its line; `rerun` is called after a button has changed the project.
  * @type {(hint: Hint, workspace: import("./workspace.js").Workspace, rerun: () => void) => HTMLElement} */
 export function drawHint({ code, message, parameters, file: name, line }, workspace, rerun) {
@@ -47,13 +54,7 @@ export function drawHint({ code, message, parameters, file: name, line }, worksp
   const remedy = offered ? REMEDIES[code](parameters) : "";
   const hint = el("span", { class: "hint" }, ...drawText(`${message} ${remedy}`.trim()));
   const file = line > 0 && findSource(workspace.project.files, name);
-  if (file && isVisible(file)) {
-    const place = `${baseName(file.name)}:${line}`;
-    hint.prepend(
-      button({ class: "link" }, () => workspace.goTo(file, line), place),
-      " ",
-    );
-  }
+  if (file && isVisible(file)) hint.prepend(drawLineLink(workspace, { file, line }), " ");
   const java = Number(parameters.java);
   if (java && !workspace.restricted) {
     const switchJava = () => {

@@ -1,6 +1,7 @@
 // The parts of a result that are not console output: unit tests, and the files that the program wrote.
 
 import { button, download, el, icon } from "./dom.js";
+import { drawLineLink } from "./hints.js";
 import { baseName, findReference, findTest } from "./project.js";
 import { formatSize, fromBase64 } from "./text.js";
 
@@ -40,11 +41,7 @@ export function drawTrace(trace, workspace) {
   return trace.split(/(?<=\n)/).flatMap((line) => {
     const found = line.length < 1000 && findReference(workspace.project.files, line);
     if (!found) return [line];
-    const link = button(
-      { class: "link" },
-      () => workspace.goTo(found.file, found.line),
-      line.slice(found.from, found.to),
-    );
+    const link = drawLineLink(workspace, found, line.slice(found.from, found.to));
     return [line.slice(0, found.from), link, line.slice(found.to)];
   });
 }
@@ -101,13 +98,7 @@ export function drawTest(test, workspace, trace) {
       { class: ["passed", "failed"].includes(verdict) ? "hidden" : "muted" },
       verdict.replaceAll("_", " "),
     ),
-    place
-      ? button(
-          { class: "link" },
-          () => workspace.goTo(place.file, place.line),
-          `${baseName(place.file.name)}:${place.line}`,
-        )
-      : "",
+    place ? drawLineLink(workspace, place) : "",
   );
   if (trace && place && !["skipped", "compile_error"].includes(verdict)) {
     const attributes = { class: "trace-test", "aria-label": `Step through ${test.display_name}` };

@@ -10,6 +10,7 @@ import {
   drawHint,
   drawText,
   explainsFailure,
+  isError,
   preventsStart,
   readMessage,
   toDiagnostics,
@@ -69,9 +70,6 @@ function listIgnoredTests(diagnostics) {
   const lines = ignored.slice(0, IGNORED_SHOWN).map(({ message }) => capitalize(message));
   return ignored.length > IGNORED_SHOWN ? [...lines, "Further tests do not run either."] : lines;
 }
-
-/** @param {EditorDiagnostic} diagnostic */
-const isError = ({ severity }) => severity === "error";
 
 /** Screen readers hear of a state such as "Running" only if it lasts for this time. */
 const LASTING_MS = 1000;

@@ -3,7 +3,7 @@
 import { Assistant } from "./assist.js";
 import { ask, menu } from "./dialogs.js";
 import { announce, button, download, el, icon, iconButton, redraw } from "./dom.js";
-import { drawJavaButton } from "./hints.js";
+import { drawJavaButton, isError } from "./hints.js";
 import { addImport, findIdentifier, publicTypes } from "./java-text.js";
 import {
   baseName,
@@ -27,9 +27,6 @@ const ANNOUNCEMENT_DELAY_MS = 1000;
 
 /** @param {string} name */
 const withExtension = (name) => (name && !baseName(name).includes(".") ? `${name}.java` : name);
-
-/** @param {EditorDiagnostic} diagnostic */
-const isError = ({ severity }) => severity === "error";
 
 /** Return a text that changes with the number of errors, and with the first one's message.
  * @param {EditorDiagnostic[]} diagnostics */
@@ -356,7 +353,7 @@ export class Workspace extends EventTarget {
     const focused = this.#tabs.matches(":focus-within");
     const tabs = files.map((file) => {
       const selected = file === this.#file;
-      const errors = this.#diagnostics.get(file)?.filter(({ severity }) => severity === "error").length;
+      const errors = this.#diagnostics.get(file)?.filter(isError).length;
       const badge = errors
         ? [el("span", { class: "badge" }, String(errors), el("span", { class: "hidden" }, " errors"))]
         : [];
@@ -407,7 +404,7 @@ export class Workspace extends EventTarget {
       .slice(0, PROBLEMS_SHOWN)
       .map(({ file, found }) => this.#drawProblem(file, found));
     redraw(this.#problems, ...problems);
-    const errors = diagnostics?.filter(({ severity }) => severity === "error").length ?? 0;
+    const errors = diagnostics?.filter(isError).length ?? 0;
     const warnings = located.filter(({ found }) => found.severity !== "error").length;
     const counts = [errors && count(errors, "error"), warnings && count(warnings, "warning")].filter(Boolean);
     this.#summary.textContent = diagnostics ? counts.join(", ") || "No problems" : "";

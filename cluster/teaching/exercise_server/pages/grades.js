@@ -15,7 +15,7 @@ import {
   formatShare,
   listDeadlines,
 } from "./grade-notes.js";
-import { capitalize } from "./hints.js";
+import { capitalize, drawLineLink } from "./hints.js";
 import { explainWithheld } from "./marks.js";
 import { findReference } from "./project.js";
 import { drawTest, drawTrace } from "./reports.js";
@@ -78,7 +78,7 @@ function chooseLabels(result) {
  * @type {(location: string, workspace: SourceView, label?: string) => HTMLElement | null} */
 function drawLocation(location, workspace, label = location) {
   const found = findReference(workspace.project.files, `${location}:`);
-  return found && button({ class: "link" }, () => workspace.goTo(found.file, found.line), label);
+  return found && drawLineLink(workspace, found, label);
 }
 
 /** Return a test's message without the line that its title repeats.

@@ -1,7 +1,8 @@
 // Marks and sealed results in words, for students and teachers.
 
-import { button, el } from "./dom.js";
+import { el } from "./dom.js";
 import { deductPenalty, drawFacts, formatDate, formatPoints, formatShare } from "./grade-notes.js";
+import { drawLineLink } from "./hints.js";
 
 /** @typedef {Pick<Marks["comments"][0], "file" | "line" | "text"> & {author?: string}} LineComment */
 
@@ -30,7 +31,7 @@ export function drawLineComments(comments, files, view, drawActions) {
     const head = el(
       "div",
       { class: "test-head" },
-      file ? button({ class: "link" }, () => view.goTo(file, line || 1), place) : place,
+      file ? drawLineLink(view, { file, line: line || 1 }, place) : place,
       el("span", { class: "share" }, author),
       ...(drawActions?.(comment) ?? []),
     );
