@@ -41,8 +41,9 @@ export class Connection {
   /** @type {WebSocket | null} */
   #socket = null;
   #sent = 0;
-  #started = false;
-  #stopped = false;
+  /** Whether the program has begun to run. */
+  started = false;
+  stopped = false;
 
   /**
    * @param {import("./gateway.js").Gateway} gateway
@@ -51,15 +52,6 @@ export class Connection {
   constructor(gateway, listener) {
     this.#gateway = gateway;
     this.#listener = listener;
-  }
-
-  get stopped() {
-    return this.#stopped;
-  }
-
-  /** Whether the program has begun to run. */
-  get started() {
-    return this.#started;
   }
 
   /** Whether the program can get input now. */
@@ -87,7 +79,7 @@ export class Connection {
       const end = await send();
       const retryAfter = readRetryAfter(end);
       const remaining = deadline - performance.now();
-      if (retryAfter === null || retryAfter > remaining || this.#started || this.#stopped) return end;
+      if (retryAfter === null || retryAfter > remaining || this.started || this.stopped) return end;
       this.#listener({ type: "waiting_for_capacity" });
       // With jitter, so that a class does not come back all at once.
       const delay = Math.max(retryAfter, backoff) * (1 + Math.random() / 2);
@@ -109,7 +101,7 @@ export class Connection {
   async #tryRun(request) {
     const withFiles = { ...request, return_files: true };
     const end = await this.#connect(withFiles);
-    if (end && this.#stopped) return end;
+    if (end && this.stopped) return end;
     if (end) return this.#mayLackReplays(request, end) ? this.#tryRun(omitReplay(request)) : end;
     this.#socket = null;
     this.#listener({ type: "input_unavailable" });
@@ -132,7 +124,7 @@ export class Connection {
    * @type {(request: ReplayFields, end: RunEnd) => boolean} */
   #mayLackReplays({ seed, trace }, end) {
     const isRefused = end.type === "error" && end.problem.verdict === "internal_error";
-    return (seed !== undefined || Boolean(trace?.typed_input)) && isRefused && !this.#started;
+    return (seed !== undefined || Boolean(trace?.typed_input)) && isRefused && !this.started;
   }
 
   /** @type {(body: object) => Promise<RunEnd>} */
@@ -158,7 +150,7 @@ export class Connection {
     }
     for await (const event of readEvents(response.body)) {
       if (event.type === "verdict") return { ...event, type: event.result ? "result" : "error" };
-      if (event.type === "compiled") this.#started = true;
+      if (event.type === "compiled") this.started = true;
       this.#listener(event);
     }
     throw new Error("the stream ended without a result");
@@ -189,14 +181,14 @@ export class Connection {
 
   /** End the program, and await its result if it can have one. A second call no longer waits. */
   stop() {
-    if (this.#started && this.interactive && !this.#stopped) this.#send({ type: "stop" });
+    if (this.started && this.interactive && !this.stopped) this.#send({ type: "stop" });
     else this.cancel();
-    this.#stopped = true;
+    this.stopped = true;
   }
 
   /** The gateway cancels the program of a client that disconnects. */
   cancel() {
-    this.#stopped = true;
+    this.stopped = true;
     this.#abort.abort();
   }
 
@@ -234,7 +226,7 @@ export class Connection {
         /** @type {RunEvent | RunEnd} */
         const event = JSON.parse(data);
         if (event.type === "result" || event.type === "error") return resolve(event);
-        if (event.type === "compiled") this.#started = true;
+        if (event.type === "compiled") this.started = true;
         if (event.type === "restarted") {
           this.#sent = 0;
           if (request.stdin) this.endInput();

@@ -195,15 +195,11 @@ export class Runner extends EventTarget {
     return this.#connection !== null;
   }
 
-  /** The seed and the typed input with which `start` repeats the current run. */
-  get replay() {
-    return { seed: this.#replay.seed, typed: this.#replay.typed };
-  }
-
   /** The choice with which `start` shows the current step again; null without a step. */
   get currentStep() {
     const bookmark = this.#stepper?.bookmark;
-    return bookmark ? { ...this.#traced, ...this.replay, bookmark } : null;
+    const { seed, typed } = this.#replay;
+    return bookmark ? { ...this.#traced, seed, typed, bookmark } : null;
   }
 
   /** Whether `currentStep` may lead to other steps than those shown. */
@@ -374,7 +370,7 @@ export class Runner extends EventTarget {
       revision: this.#revision,
       console: this.#console,
       traceEnd: hasEnd ? () => this.start("trace", { ...choice, last: true, bookmark: undefined }) : null,
-      input: this.#workspace.project.stdin || this.replay.typed,
+      input: this.#workspace.project.stdin || this.#replay.typed,
     });
     if (stepper.empty) return;
     this.#stepper = stepper;

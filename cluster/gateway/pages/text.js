@@ -41,6 +41,9 @@ export function toBase64(bytes) {
   return btoa(text);
 }
 
+/** @param {Blob} blob */
+export const encodeBlob = async (blob) => toBase64(new Uint8Array(await blob.arrayBuffer()));
+
 /** Return the encoding of bytes that are neither UTF-8 nor marked as UTF-16: zero bytes reveal UTF-16.
  * @param {Uint8Array} bytes */
 function guessEncoding(bytes) {

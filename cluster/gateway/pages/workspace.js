@@ -71,7 +71,9 @@ export class Workspace extends EventTarget {
   #summary = el("span", { id: "summary" });
   #footer = el("div", { class: "pane-foot" }, this.#summary);
   #checks = el("div", { id: "checks" }, this.#problems, this.#footer);
-  #expandButton = iconButton("down", "All problems", () => this.#toggleProblems());
+  #expandButton = iconButton("down", "All problems", () => {
+    this.#expandButton.setAttribute("aria-expanded", String(this.#checks.classList.toggle("expanded")));
+  });
   #renameButton = iconButton("rename", "Rename file", () => this.#rename());
   #removeButton = iconButton("remove", "Delete file", () => this.#remove());
   #deletedMenu = menu("Deleted", () =>
@@ -426,11 +428,6 @@ export class Workspace extends EventTarget {
       ? `${count(errors.length, "error")}. ${place}${shortenMessage(first.message)}.`
       : "No errors.";
     announce(this.element, detail);
-  }
-
-  #toggleProblems() {
-    const isExpanded = this.#checks.classList.toggle("expanded");
-    this.#expandButton.setAttribute("aria-expanded", String(isExpanded));
   }
 
   #showObstacle() {

@@ -39,9 +39,6 @@ function readStream({ runs, unit_tests: tests }, stream) {
   return exact ? fromBase64(exact) : new TextEncoder().encode((tests?.at(0) ?? runs.at(0))?.[stream] ?? "");
 }
 
-/** @param {{line: number, ends_scope?: boolean}} step */
-const endsScope = (step) => Boolean(step.ends_scope);
-
 /** @param {{line: number, stdin?: number}} step */
 const countRead = (step) => step.stdin ?? 0;
 
@@ -57,7 +54,7 @@ function describeStep(state, previous) {
   if (event === "catch") return `${name} catches ${exception}`;
   if (event === "return")
     return `${name} returns${value === undefined ? "" : ` ${formatValue(value, state)}`}`;
-  if (endsScope(state.step)) return "has run; its variables end here";
+  if (state.step.ends_scope) return "has run; its variables end here";
   const returned = findReturned(state, previous);
   return returned ? `continues after ${nameFrame(returned)}` : "runs next";
 }
@@ -260,7 +257,7 @@ export class Stepper {
     /** @param {number} position */
     const isVisit = (position) => {
       const step = this.#stepAt(position);
-      if (step.line !== line || endsScope(step)) return false;
+      if (step.line !== line || step.ends_scope) return false;
       return this.#findFile(this.#replay.stateAt(this.#indices[position])) === file;
     };
     const positions = [...this.#indices.keys()];
@@ -293,7 +290,7 @@ export class Stepper {
    * @param {1 | -1} direction */
   #skipCalls(direction) {
     /** @param {number} position */
-    const depthAt = (position) => this.#trace.steps[this.#indices[position]]?.depth ?? 0;
+    const depthAt = (position) => this.#stepAt(position)?.depth ?? 0;
     let position = this.#position + direction;
     while (depthAt(position) > depthAt(this.#position)) position += direction;
     return position;

@@ -118,7 +118,7 @@ export class Assignment {
   #version;
   #root;
   #timer = 0;
-  #submitting = false;
+  isSubmitting = false;
   /** A submission may have arrived in time, so that it is worth sending again after the deadline. */
   #isUnconfirmed = false;
   /** Why the credential does not work any more. */
@@ -192,7 +192,7 @@ export class Assignment {
       true,
     );
     document.addEventListener("visibilitychange", () => document.hidden || this.#refresh());
-    window.addEventListener("beforeunload", (event) => this.#submitting && event.preventDefault());
+    window.addEventListener("beforeunload", (event) => this.isSubmitting && event.preventDefault());
     this.#switchTo("task");
     this.#showView();
     this.#showLatest();
@@ -211,10 +211,6 @@ export class Assignment {
     this.#root.dataset.view = name;
     this.#side.setAttribute("aria-label", name === "results" ? VIEWS.results : VIEWS.task);
     for (const one of this.#switches) one.setAttribute("aria-current", String(one.dataset.view === name));
-  }
-
-  get isSubmitting() {
-    return this.#submitting;
   }
 
   /** A wide screen always shows the code. */
@@ -248,7 +244,7 @@ export class Assignment {
     const view = this.#view;
     const refusal = this.#lockout || explainRefusal(view);
     this.#showBanner();
-    this.#submitButton.disabled = this.#submitting || (Boolean(refusal) && !this.#isUnconfirmed);
+    this.#submitButton.disabled = this.isSubmitting || (Boolean(refusal) && !this.#isUnconfirmed);
     this.#submitButton.title = refusal || "Submit your code for grading";
     this.#rules.replaceChildren(...drawRules(view));
     const attempts = drawAttempts(view, this.#shown, (number) => this.#open(number));
@@ -260,7 +256,7 @@ export class Assignment {
       ...(corrected ? [el("h2", {}, "Changes of your grade"), drawHistory(history)] : []),
     );
     // During a submission, the latest attempt may be this page's own.
-    if (!this.#submitting) {
+    if (!this.isSubmitting) {
       this.#draftPanel.noteAttempts(view.attempts.at(-1)?.number ?? 0);
       this.#reminder.noteView(view);
     }
@@ -292,7 +288,7 @@ export class Assignment {
       const [before, after] = [earlier, this.#view].map((one) => summarizeResult(one, this.#shown));
       if (this.#shown && before && before !== after) this.#open(this.#shown);
       // The refusal of a submission is shown in place of a result, and holds no longer.
-      if (this.#shown === undefined && !this.#submitting && wasRefused && !this.#view.refusal)
+      if (this.#shown === undefined && !this.isSubmitting && wasRefused && !this.#view.refusal)
         this.#showLatest();
     } catch (error) {
       this.#isUnreachable = error instanceof GatewayError && error.transient;
@@ -408,7 +404,7 @@ export class Assignment {
 
   async #submit() {
     if (!(await this.#confirm())) return;
-    this.#submitting = true;
+    this.isSubmitting = true;
     this.#shown = undefined;
     this.#showView();
     this.#showState("Submitting", "Keep this page open.", "busy");
@@ -438,7 +434,7 @@ export class Assignment {
       this.#showState(unsure ? "Not confirmed" : "Not submitted", formatError(error) + advice, "caution");
       this.#refresh();
     }
-    this.#submitting = false;
+    this.isSubmitting = false;
     this.#showView();
   }
 }

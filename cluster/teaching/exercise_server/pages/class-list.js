@@ -4,7 +4,7 @@ import { el } from "./dom.js";
 import { labelField, showForm } from "./forms.js";
 import { drawRemark, nameStudent } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
-import { count, listNames, toBase64 } from "./text.js";
+import { count, encodeBlob, listNames } from "./text.js";
 
 /** @type {(question: ClassListPlan["questions"][0], answer: (isYes: boolean) => void) => HTMLElement} */
 export function drawQuestion({ key, text, is_return: isReturn }, answer) {
@@ -59,8 +59,7 @@ export function importClassList({ root, gateway }, course) {
     const request = ++requests;
     const content = file.files?.[0] ?? new Blob([text.value]);
     if (!content.size) throw new Error("paste a class list, or choose a file");
-    const data = toBase64(new Uint8Array(await content.arrayBuffer()));
-    const body = { data, id_column: column.value, answers };
+    const body = { data: await encodeBlob(content), id_column: column.value, answers };
     /** @type {ClassListPlan} */
     const plan = await gateway.call("POST", `v1/courses/${course.id}/class-lists`, body);
     if (request !== requests) return null;

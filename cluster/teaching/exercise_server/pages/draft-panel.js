@@ -100,7 +100,7 @@ export class DraftPanel {
   #update() {
     this.#offer = this.#offerOtherDraft() ?? this.#offerAttempt() ?? this.#offerStarter();
     this.#showState();
-    this.#drawBar(this.#explainFailure(this.#sync?.isSaved ?? true));
+    this.#drawBar(this.#explainFailure());
   }
 
   #showState() {
@@ -120,12 +120,12 @@ export class DraftPanel {
     return [sync.exists ? "Draft saved" : "", "muted"];
   }
 
-  /** @param {boolean} isSaved */
-  #explainFailure(isSaved) {
+  #explainFailure() {
     const sync = this.#sync;
     if (!sync?.failure) return "";
     const reason = `${capitalize(sync.failure)}.`;
-    if (isSaved) return sync.hasRead ? "" : `If you have a saved draft, it can't be loaded yet. ${reason}`;
+    if (sync.isSaved)
+      return sync.hasRead ? "" : `If you have a saved draft, it can't be loaded yet. ${reason}`;
     const remedy = this.#drafts.isStored
       ? "Only this browser has your latest changes."
       : "Keep this page open, or use Project, Download.";

@@ -4,7 +4,7 @@ import { Notice } from "./dialogs.js";
 import { button, el } from "./dom.js";
 import { encodeFolder, FolderDraft, readFile } from "./folder-draft.js";
 import { formatError } from "./grade-notes.js";
-import { formatSize, toBase64 } from "./text.js";
+import { encodeBlob, formatSize } from "./text.js";
 
 /** A file with its path, or without `file` an empty folder.
  * @typedef {{name: string, file?: File}} Picked */
@@ -58,9 +58,6 @@ async function listDropped(transfer, limits) {
   return picked;
 }
 
-/** @param {File} file */
-const encodeFile = async (file) => toBase64(new Uint8Array(await file.arrayBuffer()));
-
 /** Return the request that opens these files. Each file is sent as it is on the disk.
  * @type {(all: Picked[], limits: AuthoringLimits) => Promise<object>} */
 async function describePicked(all, limits) {
@@ -71,7 +68,7 @@ async function describePicked(all, limits) {
     throw new Error(`an exercise from this page has ${describeLimits(limits)}`);
   const [first] = picked;
   if (picked.length === 1 && first.file && /^[^/]+\.zip$/i.test(first.name))
-    return { archive: await encodeFile(first.file), name: first.name.slice(0, -".zip".length) };
+    return { archive: await encodeBlob(first.file), name: first.name.slice(0, -".zip".length) };
   const top = first.name.split("/")[0];
   const root = picked.every(({ name }) => name.startsWith(`${top}/`)) ? `${top}/` : "";
   const files = await Promise.all(picked.map(({ name, file }) => readFile(name.slice(root.length), file)));

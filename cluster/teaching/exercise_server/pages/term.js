@@ -77,7 +77,9 @@ export class TermScreen {
     const exercises = term.exercises;
     this.#exercises = exercises;
     this.#rows = term.students;
-    this.#showArchiving(term.course);
+    this.#isArchived = term.course.archived;
+    this.#heading.replaceChildren("Grades of the term ", this.#isArchived ? drawTag("archived") : "");
+    this.#archive.textContent = this.#isArchived ? "Unarchive" : "Archive";
     this.#class.show(term);
     redraw(this.#actions, ...this.#drawActions(term));
     if (this.#page.view.assistant) {
@@ -182,13 +184,6 @@ export class TermScreen {
     /** @type {CourseTable} */
     const term = await this.#call("GET", "?export=1");
     return { name: term.course.name, table: term.export ?? [] };
-  }
-
-  /** @param {Course} course */
-  #showArchiving({ archived }) {
-    this.#isArchived = archived;
-    this.#heading.replaceChildren("Grades of the term ", archived ? drawTag("archived") : "");
-    this.#archive.textContent = archived ? "Unarchive" : "Archive";
   }
 
   async #toggleArchiving() {
