@@ -1,7 +1,7 @@
 // Throughput and latency of the last five minutes.
 
 import { $, el, svg } from "./dom.js";
-import { count, formatTime } from "./text.js";
+import { count, formatFixed, formatTime } from "./text.js";
 
 const SPAN_S = 300;
 
@@ -12,7 +12,7 @@ export function drawCharts({ interval_s: step, intervals }) {
   const x = (one) => 600 * (1 - one.at_s / SPAN_S);
   const width = (600 * step) / SPAN_S;
   const most = Math.max(5, ...intervals.map((one) => one.answers / step));
-  const bars = [...grid([0.5])];
+  const bars = [drawGridLine(0.5)];
   label($("throughput"), [[57 / 110, `${Math.round(most / 2)} /s`]]);
   for (const one of intervals) {
     const parts = {
@@ -31,8 +31,7 @@ export function drawCharts({ interval_s: step, intervals }) {
   const last = intervals
     .filter((one) => one.at_s >= step && one.at_s < 10 + step)
     .reduce((sum, one) => sum + one.answers, 0);
-  $("rate").textContent =
-    `${(last / 10).toLocaleString([], { minimumFractionDigits: 1, maximumFractionDigits: 1 })} /s`;
+  $("rate").textContent = `${formatFixed(last / 10, 1)} /s`;
   /** @param {number} seconds */
   const y = (seconds) =>
     106 - 100 * Math.min(1, Math.max(0, Math.log10(seconds / 0.0005) / Math.log10(20 / 0.0005)));
@@ -60,7 +59,7 @@ export function drawCharts({ interval_s: step, intervals }) {
         .join(""),
     });
   $("latency").replaceChildren(
-    ...grid(decades.map(([seconds]) => y(seconds) / 110)),
+    ...decades.map(([seconds]) => drawGridLine(y(seconds) / 110)),
     curve("p99"),
     curve("p50"),
   );
@@ -86,8 +85,6 @@ function label(drawing, marks) {
   }
 }
 
-/** @param {number[]} shares */
-function* grid(shares) {
-  for (const share of shares)
-    yield svg("line", { class: "grid", x1: 0, x2: 600, y1: 110 * share, y2: 110 * share });
-}
+/** @param {number} share of the height */
+const drawGridLine = (share) =>
+  svg("line", { class: "grid", x1: 0, x2: 600, y1: 110 * share, y2: 110 * share });

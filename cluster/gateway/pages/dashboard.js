@@ -74,12 +74,8 @@ async function updateCluster() {
   drawState(view, alive.length);
   /** @param {"running" | "waiting"} field */
   const sum = (field) => alive.reduce((total, node) => total + node[field], 0);
-  drawTile(
-    "leader",
-    view.leader === null ? "None" : `Node ${view.leader}`,
-    view.leader === null ? "a majority of the voters must elect one" : `epoch ${view.epoch}`,
-    view.leader === null ? "bad" : "",
-  );
+  if (view.leader === null) drawTile("leader", "None", "a majority of the voters must elect one", "bad");
+  else drawTile("leader", `Node ${view.leader}`, `epoch ${view.epoch}`);
   const longJobs = view.load ? `\n${count(view.load.long_running, "long job")}` : "";
   drawTile(
     "slots",

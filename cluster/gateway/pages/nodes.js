@@ -1,6 +1,7 @@
 // The dashboard's view of the nodes: a ring, a table, their faults, and recent changes.
 
 import { $, el, svg } from "./dom.js";
+import { formatFixed } from "./text.js";
 
 /** @type {ClusterInfo | null} */
 let before = null;
@@ -61,10 +62,8 @@ function news(text, kind) {
 function compare(view) {
   if (before) {
     if (view.leader !== before.leader) {
-      news(
-        view.leader === null ? "no leader" : `node ${view.leader} leads, epoch ${view.epoch}`,
-        view.leader === null ? "bad" : "lead",
-      );
+      if (view.leader === null) news("no leader", "bad");
+      else news(`node ${view.leader} leads, epoch ${view.epoch}`, "lead");
     }
     const was = new Map(before.nodes.map((node) => [node.id, isDown(node)]));
     for (const node of view.nodes) {
@@ -90,18 +89,10 @@ function ring(view) {
     places.set(node, [112 * Math.cos(turn), 76 * Math.sin(turn)]);
   });
   const size = Math.max(6, Math.min(18, 190 / (around.length + 1)));
-  const edges = leader
-    ? around.map((node) => {
-        const [x, y] = places.get(node);
-        return svg("line", {
-          x1: 0,
-          y1: 0,
-          x2: x,
-          y2: y,
-          class: isDown(node) ? "edge" : "edge live",
-        });
-      })
-    : [];
+  const edges = (leader ? around : []).map((node) => {
+    const [x, y] = places.get(node);
+    return svg("line", { x1: 0, y1: 0, x2: x, y2: y, class: isDown(node) ? "edge" : "edge live" });
+  });
   const dots = [...places].map(([node, [x, y]]) => {
     const group = svg("g", { class: kindOf(node, view) });
     group.append(
@@ -122,39 +113,24 @@ function ring(view) {
 function row(node, view) {
   const kind = kindOf(node, view);
   const age = node.heartbeat_age_s;
-  const heard =
-    node.id === view.node
-      ? "this node"
-      : age === null
-        ? "–"
-        : age < 100
-          ? `${age.toLocaleString([], { minimumFractionDigits: 1, maximumFractionDigits: 1 })} s ago`
-          : "long ago";
+  const ago = age === null ? "–" : age < 100 ? `${formatFixed(age, 1)} s ago` : "long ago";
   const pips = el("span", { class: "pips" });
   for (let slot = 0; slot < Math.min(node.slots, 16); slot += 1)
     pips.append(el("i", slot < node.running ? { class: "on" } : {}));
-  const load =
-    isDown(node) || !node.slots
-      ? "–"
-      : el(
-          "span",
-          { title: `${node.running} of ${node.slots} slots busy` },
-          pips,
-          el(
-            "small",
-            {},
-            [node.waiting && `${node.waiting} waiting for input`, node.queued && `${node.queued} queued`]
-              .filter(Boolean)
-              .join(", "),
-          ),
-        );
+  const waiting = [
+    node.waiting && `${node.waiting} waiting for input`,
+    node.queued && `${node.queued} queued`,
+  ];
+  const note = el("small", {}, waiting.filter(Boolean).join(", "));
+  const title = `${node.running} of ${node.slots} slots busy`;
+  const load = isDown(node) || !node.slots ? "–" : el("span", { title }, pips, note);
   return el(
     "tr",
     { class: kind, "data-node": node.id },
     el("td", {}, `${node.id} `, el("small", {}, node.host)),
     el("td", {}, node.software || "–"),
     el("td", { class: "word" }, wordOf(node, view)),
-    el("td", {}, heard),
+    el("td", {}, node.id === view.node ? "this node" : ago),
     el("td", {}, node.role === "gateway" ? "–" : String(node.usable_slots)),
     el("td", {}, load),
   );

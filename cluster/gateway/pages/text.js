@@ -1,7 +1,7 @@
 // Conversions between text, bytes and numbers.
 
 /** @type {(number: number, digits: number) => string} */
-const formatFixed = (number, digits) =>
+export const formatFixed = (number, digits) =>
   number.toLocaleString([], { minimumFractionDigits: digits, maximumFractionDigits: digits });
 
 /** @param {number} seconds */
