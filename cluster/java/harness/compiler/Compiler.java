@@ -650,7 +650,7 @@ public final class Compiler {
         }
 
         @Override
-        List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) throws IOException {
+        List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) {
             return owner.support.list(packageName, kinds);
         }
 

@@ -3,8 +3,6 @@ package javacluster.internal;
 import java.net.URI;
 import java.net.URISyntaxException;
 import javax.lang.model.SourceVersion;
-import javax.lang.model.element.Modifier;
-import javax.lang.model.element.NestingKind;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 
@@ -63,15 +61,5 @@ class Source extends SimpleJavaFileObject {
     @Override
     public CharSequence getCharContent(boolean ignoreEncodingErrors) {
         return text;
-    }
-
-    @Override
-    public NestingKind getNestingKind() {
-        return null;
-    }
-
-    @Override
-    public Modifier getAccessLevel() {
-        return null;
     }
 }

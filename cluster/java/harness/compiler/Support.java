@@ -66,18 +66,8 @@ final class Support {
                 support.add(new SourceFile(declared, name, text));
             }
         }
-        Damaged damaged = null;
         for (int count = in.readInt(); count > 0; count--) {
-            String name = Fields.text(in);
-            byte[] bytes = Fields.bytes(in);
-            try {
-                support.add(name, bytes);
-            } catch (Damaged first) {
-                damaged = damaged == null ? first : damaged;
-            }
-        }
-        if (damaged != null) {
-            throw damaged;
+            support.add(Fields.text(in), Fields.bytes(in));
         }
         for (int count = in.readInt(); count > 0; count--) {
             String name = Fields.text(in);

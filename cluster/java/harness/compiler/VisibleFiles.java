@@ -2,7 +2,6 @@ package javacluster.internal;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -13,12 +12,11 @@ import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 
-/** Shows javac the JDK's own modules, the classes of libraries, and nothing else of the host's; discards its output. */
-class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
+/** Shows javac the JDK's own modules, the classes of libraries, and nothing else of the host's. */
+abstract class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
     private final boolean libraries;
     private final Listings listings = new Listings(fileManager);
 
@@ -36,17 +34,13 @@ class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
     }
 
     /** Lists the files that follow the libraries on the class path. */
-    List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) throws IOException {
+    List<JavaFileObject> listSupport(String packageName, Set<JavaFileObject.Kind> kinds) {
         return List.of();
     }
 
     /** Whether {@link #listSupport} has files in the package. */
     boolean hasSupport(String packageName) {
-        try {
-            return !listSupport(packageName, EnumSet.allOf(JavaFileObject.Kind.class)).isEmpty();
-        } catch (IOException unreadable) {
-            return true;
-        }
+        return !listSupport(packageName, EnumSet.allOf(JavaFileObject.Kind.class)).isEmpty();
     }
 
     /** Whether one of the libraries has classes in the package. */
@@ -113,16 +107,10 @@ class VisibleFiles extends ForwardingJavaFileManager<StandardJavaFileManager> {
         return listings.inferBinaryName(location, file);
     }
 
+    /** The inherited method would write to the disk. */
     @Override
-    public JavaFileObject getJavaFileForOutput(
-            Location location, String className, JavaFileObject.Kind kind, FileObject sibling) {
-        return new SimpleJavaFileObject(Source.uri(className + ".class"), kind) {
-            @Override
-            public OutputStream openOutputStream() {
-                return OutputStream.nullOutputStream();
-            }
-        };
-    }
+    public abstract JavaFileObject getJavaFileForOutput(
+            Location location, String className, JavaFileObject.Kind kind, FileObject sibling);
 
     @Override
     public FileObject getFileForInput(Location location, String packageName, String relativeName) throws IOException {
