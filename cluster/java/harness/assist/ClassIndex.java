@@ -91,15 +91,11 @@ final class ClassIndex {
                 if (tree instanceof ClassTree type) {
                     boolean isPublic = type.getModifiers().getFlags().contains(Modifier.PUBLIC);
                     ElementKind kind = ElementKind.valueOf(type.getKind().name());
-                    declared.add(new Entry(packageOf(unit), type.getSimpleName().toString(), kind, "", isPublic));
+                    declared.add(new Entry(Syntax.packageOf(unit), type.getSimpleName().toString(), kind, "", isPublic));
                 }
             }
         }
         return declared;
-    }
-
-    static String packageOf(CompilationUnitTree unit) {
-        return unit.getPackageName() == null ? "" : unit.getPackageName().toString();
     }
 
     private void addModule(ModuleReference module) throws IOException {

@@ -405,7 +405,7 @@ final class Completer {
         Set<String> packages = addImported(isWantedType);
         packages.add("java.lang");
         Set<String> modules = listImportedModules();
-        String ownPackage = ClassIndex.packageOf(path.getCompilationUnit());
+        String ownPackage = Syntax.packageOf(path.getCompilationUnit());
         List<ClassIndex.Entry> importable = new ArrayList<>();
         for (List<ClassIndex.Entry> entries : List.of(declared, index.entries())) {
             for (ClassIndex.Entry entry : entries) {

@@ -4,8 +4,6 @@ import com.sun.tools.javac.tree.JCTree;
 import com.sun.tools.javac.tree.TreeInfo;
 import com.sun.tools.javac.tree.TreeScanner;
 import com.sun.tools.javac.util.Position;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -25,11 +23,7 @@ final class ClosingBraces extends TreeScanner {
     private final Matcher beforeBranch;
 
     ClosingBraces(JCTree.JCCompilationUnit unit) {
-        try {
-            source = unit.getSourceFile().getCharContent(true);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
-        }
+        source = Syntax.readText(unit);
         beforeBranch = BEFORE_BRANCH.matcher(source);
     }
 

@@ -1,8 +1,6 @@
 package javacluster.internal;
 
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.IdentifierTree;
-import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TaskEvent;
@@ -16,8 +14,6 @@ import com.sun.tools.javac.tree.JCTree;
 import com.sun.tools.javac.tree.JCTree.JCCompilationUnit;
 import com.sun.tools.javac.tree.TreeInfo;
 import com.sun.tools.javac.util.Context;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.tools.JavaFileObject;
 
@@ -154,18 +149,17 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
             return;  // the stubs' error
         }
         if (source >= sent) {
-            source = sent + support.indexOf(readText(unit));
+            source = sent + support.indexOf(Syntax.readText(unit));
         }
         units.put(source, unit);
         if (!isOfSubmission(source)) {
             findUntyped(unit);
         }
-        String prefix = unit.getPackageName() == null ? "" : unit.getPackageName() + ".";
         boolean hasOtherClasses = unit.getTypeDecls().isEmpty();  // such as package-info.java
         for (Tree tree : unit.getTypeDecls()) {
             if (tree instanceof JCTree.JCClassDecl type) {
                 parsed.add(new Declared(source, type));
-                if (source >= own || !meanings.secret().contains(prefix + type.name)) {
+                if (source >= own || !meanings.secret().contains(Syntax.qualify(unit, type.name))) {
                     hasOtherClasses = true;
                     findSecretNames(type);
                 }
@@ -178,31 +172,19 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
     }
 
     private void findUntyped(JCCompilationUnit unit) {
-        new TreeScanner<Void, Void>() {
-            @Override
-            public Void visitVariable(VariableTree variable, Void none) {
-                // Since JDK 27, `var` has a tree of its own, so a missing type does not show it.
-                if (((JCTree.JCVariableDecl) variable).isImplicitlyTyped()) {
-                    untyped.add(variable);
-                }
-                return super.visitVariable(variable, none);
+        for (JCTree.JCVariableDecl variable : Syntax.findAll(unit, JCTree.JCVariableDecl.class)) {
+            // Since JDK 27, `var` has a tree of its own, so a missing type does not show it.
+            if (variable.isImplicitlyTyped()) {
+                untyped.add(variable);
             }
-        }.scan(unit, null);
-    }
-
-    private static String readText(JCCompilationUnit unit) {
-        try {
-            return unit.getSourceFile().getCharContent(true).toString();
-        } catch (IOException unexpected) {
-            throw new UncheckedIOException(unexpected);
         }
     }
 
     private void findSecretNames(Tree tree) {
-        scanNames(tree, name -> {
+        for (JCTree name : Syntax.findNames(tree)) {
             String text = TreeInfo.name(name).toString();
             namedSecret = secretNames.contains(text) ? text : namedSecret;
-        });
+        }
     }
 
     /** javac parses and enters a support source when it first needs it. */
@@ -242,7 +224,7 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
         for (; checkedPackages < sent; checkedPackages++) {
             int source = checkedPackages;
             if (isOfSubmission(source)) {
-                scanNames(units.get(source).getPackage(), name -> checkUse(source, name));
+                Syntax.findNames(units.get(source).getPackage()).forEach(name -> checkUse(source, name));
             }
         }
     }
@@ -252,7 +234,7 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
             return;
         }
         if (isOfSubmission(type.source)) {
-            scanNames(type.tree, name -> checkUse(type.source, name));
+            Syntax.findNames(type.tree).forEach(name -> checkUse(type.source, name));
             return;
         }
         JCCompilationUnit unit = units.get(type.source);
@@ -275,22 +257,6 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
         JCCompilationUnit unit = units.get(source);
         String place = unit.getSourceFile().getName() + ":" + unit.getLineMap().getLineNumber(position) + ": ";
         problems.add(new Omissions.Problem(source, position, place, code, message, Map.of()));
-    }
-
-    private static void scanNames(Tree tree, Consumer<JCTree> action) {
-        new TreeScanner<Void, Void>() {
-            @Override
-            public Void visitIdentifier(IdentifierTree identifier, Void none) {
-                action.accept((JCTree) identifier);
-                return null;
-            }
-
-            @Override
-            public Void visitMemberSelect(MemberSelectTree selected, Void none) {
-                action.accept((JCTree) selected);
-                return super.visitMemberSelect(selected, none);
-            }
-        }.scan(tree, null);
     }
 
     private void checkUse(int source, JCTree name) {

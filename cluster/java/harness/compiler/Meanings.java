@@ -2,11 +2,8 @@ package javacluster.internal;
 
 import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
-import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.ImportTree;
-import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.Tree;
-import com.sun.source.util.TreeScanner;
 import com.sun.tools.javac.api.JavacTaskImpl;
 import com.sun.tools.javac.code.Attribute;
 import com.sun.tools.javac.code.Kinds.Kind;
@@ -205,22 +202,12 @@ final class Meanings {
         /** The simple names of a source, and its chains of names with dots. */
         private Set<String> collectNames(JCCompilationUnit unit) {
             Set<String> found = new HashSet<>(OF_REPAIRS);
-            new TreeScanner<Void, Void>() {
-                @Override
-                public Void visitIdentifier(IdentifierTree identifier, Void none) {
-                    found.add(identifier.getName().toString());
-                    return null;
+            for (JCTree name : Syntax.findNames(unit)) {
+                Name chain = TreeInfo.fullName(name);
+                if (chain != null) {
+                    found.add(chain.toString());
                 }
-
-                @Override
-                public Void visitMemberSelect(MemberSelectTree selected, Void none) {
-                    Name chain = TreeInfo.fullName((JCTree) selected);
-                    if (chain != null) {
-                        found.add(chain.toString());
-                    }
-                    return super.visitMemberSelect(selected, none);
-                }
-            }.scan(unit, null);
+            }
             return found;
         }
 

@@ -324,10 +324,9 @@ final class Omissions {
         }
 
         void withhold(Set<String> classes) {
-            String packageName = tree.getPackageName() == null ? "" : tree.getPackageName() + ".";
             boolean hasOthers = false;
             for (Tree declared : tree.getTypeDecls()) {
-                if (declared instanceof ClassTree type && classes.contains(packageName + type.getSimpleName())) {
+                if (declared instanceof ClassTree type && classes.contains(Syntax.qualify(tree, type.getSimpleName()))) {
                     remove(type);
                 } else {
                     hasOthers |= declared instanceof ClassTree;
@@ -346,10 +345,9 @@ final class Omissions {
 
         /** Removes the top-level class that is or contains the class with this binary name, without its package. */
         void removeClass(String name, String message) {
-            String packageName = tree.getPackageName() == null ? "" : tree.getPackageName() + ".";
             for (Tree declared : tree.getTypeDecls()) {
                 if (declared instanceof ClassTree type && (name + "$").startsWith(type.getSimpleName() + "$")) {
-                    omissions.putIfAbsent(new Place(packageName + type.getSimpleName(), ""), message);
+                    omissions.putIfAbsent(new Place(Syntax.qualify(tree, type.getSimpleName()), ""), message);
                     noteChange(type.getSimpleName(), message);
                     remove(type);
                 }
@@ -403,10 +401,9 @@ final class Omissions {
         }
 
         private void meet(Problem problem) {
-            String packageName = tree.getPackageName() == null ? "" : tree.getPackageName() + ".";
             for (Tree declared : tree.getTypeDecls()) {
                 if (declared instanceof ClassTree type && within(type, problem.at)) {
-                    inClass(type, packageName + type.getSimpleName(), problem);
+                    inClass(type, Syntax.qualify(tree, type.getSimpleName()), problem);
                     return;
                 }
             }
@@ -742,10 +739,9 @@ final class Omissions {
         }
 
         private void removeAll(Problem problem) {
-            String packageName = tree.getPackageName() == null ? "" : tree.getPackageName() + ".";
             for (Tree declared : tree.getTypeDecls()) {
                 if (declared instanceof ClassTree type) {
-                    omissions.putIfAbsent(new Place(packageName + type.getSimpleName(), ""), messageOf(problem));
+                    omissions.putIfAbsent(new Place(Syntax.qualify(tree, type.getSimpleName()), ""), messageOf(problem));
                     noteChange(type.getSimpleName(), messageOf(problem));
                 }
             }

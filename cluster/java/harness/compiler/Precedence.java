@@ -5,14 +5,12 @@ import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.ImportTree;
-import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.ParameterizedTypeTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.TaskEvent;
 import com.sun.source.util.TaskListener;
-import com.sun.source.util.TreeScanner;
 import com.sun.tools.javac.code.Flags;
 import com.sun.tools.javac.code.Symbol;
 import com.sun.tools.javac.code.Symbol.PackageSymbol;
@@ -105,7 +103,7 @@ final class Precedence implements TaskListener {
         Set<Integer> numbers = new LinkedHashSet<>();
         for (int number = own; number < units.size(); number++) {
             CompilationUnitTree unit = units.get(number);
-            if (unit.getModule() != null || unit.getPackageName() != null && ofLibrary.test(packageOf(unit))) {
+            if (unit.getModule() != null || unit.getPackageName() != null && ofLibrary.test(Syntax.packageOf(unit))) {
                 numbers.add(number);
             }
         }
@@ -127,10 +125,10 @@ final class Precedence implements TaskListener {
     private void findDuplicates(CompilationUnitTree unit) {
         for (Tree declared : unit.getTypeDecls()) {
             if (declared instanceof ClassTree type && SourceVersion.isIdentifier(type.getSimpleName())) {
-                String name = packageOf(unit) + "." + type.getSimpleName();
+                String name = Syntax.packageOf(unit) + "." + type.getSimpleName();
                 if (units.size() < own) {
                     testClasses.add(name);
-                } else if (testClasses.contains(name) || replacesSupport(qualify(unit, type.getSimpleName()))) {
+                } else if (testClasses.contains(name) || replacesSupport(Syntax.qualify(unit, type.getSimpleName()))) {
                     hiding.add(new Hiding(units.size(), type.getSimpleName().toString()));
                 }
             }
@@ -139,10 +137,6 @@ final class Precedence implements TaskListener {
 
     private boolean replacesSupport(String name) {
         return submitted != null && !Entanglements.isNamed(submitted, name) && support.hasClass(name);
-    }
-
-    private static String qualify(CompilationUnitTree unit, CharSequence name) {
-        return unit.getPackageName() == null ? name.toString() : packageOf(unit) + "." + name;
     }
 
     @Override
@@ -173,7 +167,7 @@ final class Precedence implements TaskListener {
             }
         }
         for (int other = own; other < units.size(); other++) {
-            if (!packageOf(units.get(other)).equals(packageOf(tests))) {
+            if (!Syntax.packageOf(units.get(other)).equals(Syntax.packageOf(tests))) {
                 continue;
             }
             for (Tree declared : units.get(other).getTypeDecls()) {
@@ -182,7 +176,7 @@ final class Precedence implements TaskListener {
                     hiding.add(new Hiding(other, name));
                 }
                 if (submitted != null) {
-                    if (!known.contains(name) && !Entanglements.isNamed(submitted, qualify(tests, name))) {
+                    if (!known.contains(name) && !Entanglements.isNamed(submitted, Syntax.qualify(tests, name))) {
                         importHidden(number, name);
                     }
                     continue;
@@ -219,7 +213,7 @@ final class Precedence implements TaskListener {
         scopes.addAll(listJdkPackages(unit, name));
         for (Symbol scope : scopes) {
             if (scope != null
-                    && !scope.getQualifiedName().contentEquals(packageOf(unit))
+                    && !scope.getQualifiedName().contentEquals(Syntax.packageOf(unit))
                     && scope.members().findFirst(Names.instance(context).fromString(name))
                             instanceof Symbol.ClassSymbol type
                     && (type.flags() & Flags.PUBLIC) != 0) {
@@ -235,10 +229,6 @@ final class Precedence implements TaskListener {
                 .map(type -> type.owner)
                 .filter(owner -> owner instanceof PackageSymbol && owner.toString().matches("javax?\\..+"))
                 .toList();
-    }
-
-    private static String packageOf(CompilationUnitTree unit) {
-        return unit.getPackageName() == null ? "" : unit.getPackageName().toString();
     }
 
     private static boolean isOfJdk(String packageName) {
@@ -263,63 +253,43 @@ final class Precedence implements TaskListener {
 
     /** Whether tests that use the name mean the library's class: the program is asked for some like {@code Order}. */
     private static boolean isMeant(Symbol library, String name, CompilationUnitTree tests) {
-        boolean[] used = new boolean[2];
-        new TreeScanner<Void, Void>() {
-            @Override
-            public Void visitAnnotation(AnnotationTree annotation, Void none) {
-                used[0] |= annotation.getAnnotationType().toString().equals(name);
-                return super.visitAnnotation(annotation, none);
-            }
-
-            @Override
-            public Void visitNewClass(NewClassTree made, Void none) {
-                used[1] |= nameOf(made).equals(name);
-                return super.visitNewClass(made, none);
-            }
-        }.scan(tests, null);
-        return (library.flags() & Flags.ANNOTATION) != 0 ? used[0] : !used[1];
+        if ((library.flags() & Flags.ANNOTATION) == 0) {
+            return !isCreated(name, tests);
+        }
+        return Syntax.findAll(tests, AnnotationTree.class).stream()
+                .anyMatch(annotation -> annotation.getAnnotationType().toString().equals(name));
     }
 
     /**
      * Whether tests call static methods of the JDK's class. If they make an object of it, call one that it does not
      * have, or have it in their own name, such as {@code ListTest}, it is what the program is asked for.
      */
-    private boolean isCalled(Symbol ofJdk, String name, CompilationUnitTree tests) {
-        boolean[] called = new boolean[2];
-        Names names = Names.instance(context);
+    private static boolean isCalled(Symbol ofJdk, String name, CompilationUnitTree tests) {
         for (Tree declared : tests.getTypeDecls()) {
-            called[1] |= declared instanceof ClassTree type && type.getSimpleName().toString().contains(name);
+            if (declared instanceof ClassTree type && type.getSimpleName().toString().contains(name)) {
+                return false;
+            }
         }
-        new TreeScanner<Void, Void>() {
-            private void look(Tree of, javax.lang.model.element.Name member) {
-                if (of instanceof IdentifierTree && of.toString().equals(name) && !member.contentEquals("class")) {
-                    boolean known = false;
-                    for (Symbol each : ofJdk.members().getSymbolsByName(names.fromString(member.toString()))) {
-                        known |= each.isStatic();
-                    }
-                    called[known ? 0 : 1] = true;
-                }
+        List<Name> members = new ArrayList<>();
+        for (JCTree part : Syntax.findAll(tests, JCTree.class)) {
+            if (part instanceof JCTree.JCFieldAccess selected && isIdentifier(selected.selected, name)) {
+                members.add(selected.name);
+            } else if (part instanceof JCTree.JCMemberReference referred && isIdentifier(referred.expr, name)) {
+                members.add(referred.name);
             }
+        }
+        members.removeIf(member -> member.contentEquals("class"));
+        return !members.isEmpty()
+                && members.stream().allMatch(member -> ofJdk.members().findFirst(member, Symbol::isStatic) != null)
+                && !isCreated(name, tests);
+    }
 
-            @Override
-            public Void visitMemberSelect(MemberSelectTree selected, Void none) {
-                look(selected.getExpression(), selected.getIdentifier());
-                return super.visitMemberSelect(selected, none);
-            }
+    private static boolean isIdentifier(Tree tree, String name) {
+        return tree instanceof IdentifierTree && tree.toString().equals(name);
+    }
 
-            @Override
-            public Void visitMemberReference(MemberReferenceTree referred, Void none) {
-                look(referred.getQualifierExpression(), referred.getName());
-                return super.visitMemberReference(referred, none);
-            }
-
-            @Override
-            public Void visitNewClass(NewClassTree made, Void none) {
-                called[1] |= nameOf(made).equals(name);
-                return super.visitNewClass(made, none);
-            }
-        }.scan(tests, null);
-        return called[0] && !called[1];
+    private static boolean isCreated(String name, CompilationUnitTree tests) {
+        return Syntax.findAll(tests, NewClassTree.class).stream().anyMatch(made -> nameOf(made).equals(name));
     }
 
     /** The name of the class that an object is made of, without what is between angle brackets. */
