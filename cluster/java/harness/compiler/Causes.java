@@ -1,6 +1,7 @@
 package javacluster.internal;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -55,13 +56,10 @@ final class Causes {
                 candidates.add(new Candidate(use.line(), use.message()));
             }
         }
-        Candidate nearest = null;
-        for (Candidate each : candidates) {
-            if (nearest == null || Math.abs(each.line - line) < Math.abs(nearest.line - line)) {
-                nearest = each;
-            }
-        }
-        return nearest == null ? problem.place() + UNKNOWN : nearest.message;
+        return candidates.stream()
+                .min(Comparator.comparingInt(each -> Math.abs(each.line - line)))
+                .map(Candidate::message)
+                .orElse(problem.place() + UNKNOWN);
     }
 
     private List<Candidate> listMentions(String text) {

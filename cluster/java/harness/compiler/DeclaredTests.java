@@ -112,10 +112,8 @@ final class DeclaredTests {
         for (Type type : types) {
             Set<String> seen = new HashSet<>();
             List<Type> ancestry = type.runs && tests.size() < TESTS_MAX ? findAncestry(type) : List.of();
-            boolean isOld = false;
-            for (Type each : ancestry) {
-                isOld |= each.above.contains("TestCase") && !bySimpleName.containsKey("TestCase");
-            }
+            boolean isOld = !bySimpleName.containsKey("TestCase")
+                    && ancestry.stream().anyMatch(each -> each.above.contains("TestCase"));
             for (Type each : ancestry) {
                 for (Map.Entry<String, List<String>> method : each.methods.entrySet()) {
                     boolean isTest = method.getValue() != null || isOld && each.oldTests.contains(method.getKey());
@@ -144,12 +142,7 @@ final class DeclaredTests {
     }
 
     private static boolean isMarked(MethodTree method) {
-        for (AnnotationTree annotation : method.getModifiers().getAnnotations()) {
-            if (marksTest(annotation)) {
-                return true;
-            }
-        }
-        return false;
+        return method.getModifiers().getAnnotations().stream().anyMatch(DeclaredTests::marksTest);
     }
 
     private static boolean isRun(MethodTree method) {
@@ -173,12 +166,7 @@ final class DeclaredTests {
     }
 
     private static boolean has(ModifiersTree modifiers, String name) {
-        for (AnnotationTree annotation : modifiers.getAnnotations()) {
-            if (simpleName(annotation.getAnnotationType()).equals(name)) {
-                return true;
-            }
-        }
-        return false;
+        return modifiers.getAnnotations().stream().anyMatch(each -> simpleName(each.getAnnotationType()).equals(name));
     }
 
     private static List<String> findTags(ModifiersTree modifiers) {

@@ -118,7 +118,7 @@ final class Meanings {
         List<Declaration> members = Scopes.listMembers(type);
         types.putIfAbsent(type.className(), new Type(members, supertypes));
         size += 1 + members.size();
-        List<ClassSymbol> ancestry = listAncestry(type);
+        List<ClassSymbol> ancestry = Scopes.listAncestry(type, each -> true);
         if (isOfTests && ancestry.stream().anyMatch(Meanings::declaresTests)) {
             for (ClassSymbol each : ancestry) {
                 if (!each.isInterface() || declaresTests(each)) {
@@ -131,15 +131,6 @@ final class Meanings {
                 addClass((JCTree.JCClassDecl) nested, isOfTests);
             }
         }
-    }
-
-    private static List<ClassSymbol> listAncestry(ClassSymbol type) {
-        List<ClassSymbol> ancestry = new ArrayList<>(List.of(type));
-        Set<ClassSymbol> seen = new HashSet<>(ancestry);
-        for (int at = 0; at < ancestry.size(); at++) {
-            Scopes.listSupertypes(ancestry.get(at)).stream().filter(seen::add).forEach(ancestry::add);
-        }
-        return ancestry;
     }
 
     private static boolean declaresTests(ClassSymbol type) {

@@ -426,15 +426,7 @@ final class NameCheck extends TreeScanner<Void, Void> {
 
     /** A class and its supertypes, without the submission's and those that only they lead to. */
     private List<ClassSymbol> listTrustedAncestry(ClassSymbol type) {
-        List<ClassSymbol> ancestry = new ArrayList<>(List.of(type));
-        for (int at = 0; at < ancestry.size(); at++) {
-            for (ClassSymbol above : Scopes.listSupertypes(ancestry.get(at))) {
-                if (!subject.isSubmitted(above) && !ancestry.contains(above)) {
-                    ancestry.add(above);
-                }
-            }
-        }
-        return ancestry;
+        return Scopes.listAncestry(type, above -> !subject.isSubmitted(above));
     }
 
     /** The members that a class declared or inherited from trusted sources before the repairs, and now lacks. */

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -96,6 +97,19 @@ final class Scopes {
         return supertypes;
     }
 
+    /** A class and its supertypes, the nearest first, without the rejected ones and those that only they lead to. */
+    static List<ClassSymbol> listAncestry(ClassSymbol type, Predicate<ClassSymbol> isAccepted) {
+        List<ClassSymbol> ancestry = new ArrayList<>(List.of(type));
+        for (int at = 0; at < ancestry.size(); at++) {
+            for (ClassSymbol above : listSupertypes(ancestry.get(at))) {
+                if (isAccepted.test(above) && !ancestry.contains(above)) {
+                    ancestry.add(above);
+                }
+            }
+        }
+        return ancestry;
+    }
+
     /** The imported name, or an asterisk; empty for a module. */
     static String getImportedName(ImportTree imported) {
         return imported instanceof JCImport && imported.getQualifiedIdentifier() instanceof MemberSelectTree selected
@@ -105,11 +119,6 @@ final class Scopes {
 
     /** Whether a source has a single import of this name. */
     static boolean importsByName(JCCompilationUnit unit, String name) {
-        for (ImportTree imported : unit.getImports()) {
-            if (getImportedName(imported).equals(name)) {
-                return true;
-            }
-        }
-        return false;
+        return unit.getImports().stream().anyMatch(imported -> getImportedName(imported).equals(name));
     }
 }
