@@ -68,10 +68,7 @@ final class ApiNames {
     static List<Remark> check(
             UseSearch search, JavaCompiler javac, VisibleFiles files, Support support, List<String[]> texts)
             throws IOException {
-        List<Source> sources = new ArrayList<>();
-        for (String[] text : texts) {
-            sources.add(new Source(text[0], text[1]));
-        }
+        List<Source> sources = Source.listOf(texts);
         List<String> flags = Options.USUAL.flags(javac);
         JavacTask task = (JavacTask) javac.getTask(Writer.nullWriter(), files, diagnostic -> {}, flags, null, sources);
         ApiNames names = new ApiNames(task, files, support);

@@ -169,8 +169,7 @@ public final class Compiler {
     private Meanings resolve(Kind kind, List<String[]> texts, Roles roles, Support support) throws IOException {
         Meanings meanings = resolved.get(roles.trustedKey());
         if (meanings == null) {
-            List<Source> sources = new ArrayList<>();
-            texts.subList(0, roles.own()).forEach(text -> sources.add(new Source(text[0], text[1])));
+            List<Source> sources = Source.listOf(texts.subList(0, roles.own()));
             sources.addAll(support.sources());
             kind.files.owner = new Compilation(List.of(), Roles.NONE, support, null);
             meanings = Meanings.resolve((JavacTaskImpl) kind.createTask(sources), roles.own(), roles.askedFor(), roles.helpers());
@@ -192,7 +191,7 @@ public final class Compiler {
         Kind kind = others.get(options);
         if (kind == null) {
             if (others.size() == OTHERS_MAX) {
-                others.remove(others.keySet().iterator().next()).close();
+                others.remove(others.keySet().iterator().next()).files.release();
             }
             kind = new Kind(options);
             others.put(options, kind);
@@ -222,20 +221,12 @@ public final class Compiler {
 
         /** A task that parses those of the sources that have these numbers. */
         JavacTask parser(List<String[]> texts, Collection<Integer> numbers) {
-            List<Source> sources = new ArrayList<>();
-            for (int number : numbers) {
-                sources.add(new Source(texts.get(number)[0], texts.get(number)[1]));
-            }
-            return createTask(sources);
+            return createTask(Source.listOf(numbers.stream().map(texts::get).toList()));
         }
 
         /** A task in a new context, whose messages are discarded. */
         JavacTask createTask(List<Source> sources) {
             return (JavacTask) javac.getTask(new BoundedWriter(), files, diagnostic -> {}, flags, null, sources);
-        }
-
-        void close() throws IOException {
-            files.release();
         }
     }
 
@@ -253,7 +244,7 @@ public final class Compiler {
 
     /** One compilation: its sources, and everything that came of it. */
     static final class Compilation implements DiagnosticListener<JavaFileObject> {
-        private final List<Source> sources = new ArrayList<>();
+        private final List<Source> sources;
         private final List<Diagnostic<? extends JavaFileObject>> diagnostics = new ArrayList<>();
         private final List<String> messages = new ArrayList<>();
         List<Output> outputs = new ArrayList<>();
@@ -295,9 +286,7 @@ public final class Compiler {
             for (byte[] content : support.classes().values()) {
                 bytes += content.length;  // as the response has them, too
             }
-            for (String[] text : texts) {
-                sources.add(new Source(text[0], text[1]));
-            }
+            sources = Source.listOf(texts);
         }
 
         /** Makes it one that failed, as the request can't be met. */
@@ -554,9 +543,7 @@ public final class Compiler {
             }
             out.writeInt(omissions.all().size());
             for (Map.Entry<Omissions.Place, String> omission : omissions.all().entrySet()) {
-                write(out, omission.getKey().type());
-                write(out, omission.getKey().method());
-                write(out, omission.getValue());
+                write(out, omission.getKey().type(), omission.getKey().method(), omission.getValue());
             }
             out.writeInt(omissions.replaced().size());
             for (String name : omissions.replaced()) {

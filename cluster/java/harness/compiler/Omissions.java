@@ -474,13 +474,13 @@ final class Omissions {
                 // Without a stub, tests would call the inherited method, and might pass.
                 String head = problem.missing.keySet().iterator().next();
                 String stub = head + "{" + throwing(messageOf(problem)) + ";}";
-                edit(start(method), end(method), stub + lines(start(method), end(method)));
+                replace(method, method, stub);
             } else if (within(body, problem.at) ? !isLeftOut(body) : removeAnnotation(method, problem)) {
                 leaveOut(body, problem);
             } else if (!within(body, problem.at) && unknown != null && (body != null || number >= own)) {
                 // Only a stub may get a wider type: code that javac rejects would otherwise compile, and pass.
                 boolean thrown = method.getThrows().stream().anyMatch(each -> within(each, problem.at));
-                edit(start(unknown), end(unknown), (thrown ? "Error" : "Object") + lines(start(unknown), end(unknown)));
+                replace(unknown, unknown, thrown ? "Error" : "Object");
                 leaveOut(body, problem);
             } else {
                 remove(method);
@@ -524,7 +524,7 @@ final class Omissions {
                     removeField(field, type, name, problem);
                 } else {
                     noteChange(field.getName(), messageOf(problem));
-                    edit(start(unknown), end(unknown), "Object" + lines(start(unknown), end(unknown)));
+                    replace(unknown, unknown, "Object");
                 }
             } else {
                 spoilTests(type, name, problem);
@@ -734,7 +734,7 @@ final class Omissions {
             if (end(part) == start(part) && tree.getTypeDecls().size() == 1 && tree.getTypeDecls().get(0) == part) {
                 edit(0, text.length(), lines(0, text.length()));  // the class of a compact source file has no extent
             } else {
-                edit(start(part), end(part), " " + lines(start(part), end(part)));
+                replace(part, part, " ");
             }
         }
 
@@ -756,11 +756,8 @@ final class Omissions {
 
         /** The line ends of a part, so that what follows it keeps its line numbers. */
         private String lines(int from, int to) {
-            return "\n".repeat((int) piece(from, to).chars().filter(each -> each == '\n').count());
-        }
-
-        private String piece(int from, int to) {
-            return from < 0 || to <= from ? "" : text.substring(from, to);
+            String part = from < 0 || to <= from ? "" : text.substring(from, to);
+            return "\n".repeat((int) part.chars().filter(each -> each == '\n').count());
         }
 
         int start(Tree part) {

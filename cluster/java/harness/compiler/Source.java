@@ -2,6 +2,8 @@ package javacluster.internal;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.List;
 import javax.lang.model.SourceVersion;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
@@ -25,6 +27,13 @@ class Source extends SimpleJavaFileObject {
         this.text = text;
         this.named = named;
         this.name = name.isEmpty() ? FileName.of(text) : name;
+    }
+
+    /** Returns new sources, in a list that may be changed, for pairs of name and text. */
+    static List<Source> listOf(List<String[]> texts) {
+        List<Source> sources = new ArrayList<>();
+        texts.forEach(text -> sources.add(new Source(text[0], text[1])));
+        return sources;
     }
 
     /** From now on, its public classes may have any names. */
