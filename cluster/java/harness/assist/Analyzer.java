@@ -120,7 +120,8 @@ public final class Analyzer {
         return result;
     }
 
-    private Map<String, Object> complete(Configuration configuration, List<Source> sources, int file, int offset) {
+    private Map<String, Object> complete(Configuration configuration, List<Source> sources, int file, int offset)
+            throws IOException {
         Cursor cursor = new Cursor(sources.get(file), offset);
         if (cursor.isInNumber()) {
             return Map.of("prefix", cursor.prefix);

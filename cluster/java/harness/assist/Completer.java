@@ -25,7 +25,6 @@ import com.sun.source.util.Trees;
 import com.sun.tools.javac.api.JavacTaskImpl;
 import com.sun.tools.javac.code.Symbol;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -82,21 +81,17 @@ final class Completer {
     }
 
     /** Returns no completions where the marker is no reference: in comments, literals and declared names. */
-    Map<String, Object> complete(Source marked) {
-        try {
-            Iterable<? extends CompilationUnitTree> units = task.parse();
-            declared = ClassIndex.listDeclared(units);
-            for (CompilationUnitTree unit : units) {
-                if (unit.getSourceFile().getName().equals(marked.getName())) {
-                    new MarkerFinder().scan(unit, null);
-                }
+    Map<String, Object> complete(Source marked) throws IOException {
+        Iterable<? extends CompilationUnitTree> units = task.parse();
+        declared = ClassIndex.listDeclared(units);
+        for (CompilationUnitTree unit : units) {
+            if (unit.getSourceFile().getName().equals(marked.getName())) {
+                new MarkerFinder().scan(unit, null);
             }
-            if (path != null) {
-                attribute();
-                addCandidates();
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
+        }
+        if (path != null) {
+            attribute();
+            addCandidates();
         }
         return candidates.toResult();
     }

@@ -7,7 +7,6 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,7 +56,7 @@ final class Cursor {
     }
 
     /** Returns the source with the marker, and with the first of the endings that give the fewest syntax errors. */
-    Source mark(JavaCompiler javac, JavaFileManager files, Options options) {
+    Source mark(JavaCompiler javac, JavaFileManager files, Options options) throws IOException {
         List<Source> variants = new ArrayList<>();
         for (String ending : listEndings()) {
             // javac reports only one error for each position of files that it considers the same
@@ -72,11 +71,7 @@ final class Cursor {
         }
         JavacTask task = (JavacTask) javac.getTask(Writer.nullWriter(), files, counter, flags, null, variants);
         List<CompilationUnitTree> units = new ArrayList<>();
-        try {
-            task.parse().forEach(units::add);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        task.parse().forEach(units::add);
         Source best = Collections.min(variants, Comparator.comparingInt(variant -> errors.getOrDefault(variant, 0)));
         return new Source(name, dropOtherBodies(best.text, units.get(variants.indexOf(best)), task));
     }
@@ -105,7 +100,7 @@ final class Cursor {
     }
 
     private List<String> listEndings() {
-        String rest = after.substring(0, findLineEnd(after, 0)).strip();
+        String rest = after.substring(0, Code.findLineEnd(after, 0)).strip();
         if (!rest.isEmpty() && !rest.startsWith("//") && !rest.startsWith("}")) {
             return List.of("", "()", " $", "();", " $;");
         }
@@ -127,17 +122,6 @@ final class Cursor {
             }
         }
         return closing.reverse().toString();
-    }
-
-    static boolean isLineEnd(char each) {
-        return each == '\n' || each == '\r';
-    }
-
-    static int findLineEnd(String text, int at) {
-        while (at < text.length() && !isLineEnd(text.charAt(at))) {
-            at++;
-        }
-        return at;
     }
 
     static int findIdentifierEnd(String text, int at) {

@@ -95,10 +95,10 @@ final class DiagnosticReport implements DiagnosticListener<JavaFileObject>, Task
     private static void locate(Diagnostic<? extends JavaFileObject> diagnostic, String text, Map<String, Object> fields) {
         int caret = (int) Math.min(diagnostic.getPosition(), text.length());
         int lineStart = caret;
-        while (lineStart > 0 && !Cursor.isLineEnd(text.charAt(lineStart - 1))) {
+        while (lineStart > 0 && !Code.isLineEnd(text.charAt(lineStart - 1))) {
             lineStart--;
         }
-        int lineEnd = Cursor.findLineEnd(text, caret);
+        int lineEnd = Code.findLineEnd(text, caret);
         int start = (int) diagnostic.getStartPosition();
         int end = (int) diagnostic.getEndPosition();
         if (start < lineStart || start > caret || end <= caret || end > lineEnd) {

@@ -82,17 +82,11 @@ final class Code {
             String quote = text.startsWith("\"\"\"", from) ? "\"\"\"" : String.valueOf(first);
             return endOfLiteral(text, quote, from + quote.length());
         }
-        int end = from;
         if (first == '/' && text.startsWith("/*", from)) {
-            end = text.indexOf("*/", from + 2);
+            int end = text.indexOf("*/", from + 2);
             return end < 0 ? text.length() : end + 2;
         }
-        if (first == '/' && text.startsWith("//", from)) {
-            while (end < text.length() && !isLineEnd(text.charAt(end))) {
-                end++;
-            }
-        }
-        return end;
+        return first == '/' && text.startsWith("//", from) ? findLineEnd(text, from) : from;
     }
 
     /** Only a text block has several lines. */
@@ -109,7 +103,14 @@ final class Code {
         return text.length();
     }
 
-    private static boolean isLineEnd(char character) {
+    static int findLineEnd(String text, int at) {
+        while (at < text.length() && !isLineEnd(text.charAt(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    static boolean isLineEnd(char character) {
         return character == '\n' || character == '\r';
     }
 }
