@@ -26,7 +26,7 @@ final class Focus extends KeyboardFocusManagerPeerImpl {
     void closeMenus() {
         Window window = grabbingWindow;
         if (window != null) {
-            ScreenToolkit.post(new UngrabEvent(window));
+            EventPoster.post(new UngrabEvent(window));
         }
     }
 
@@ -41,10 +41,10 @@ final class Focus extends KeyboardFocusManagerPeerImpl {
             if (previous == grabbingWindow && (window == null || window.getOwner() != previous)) {
                 closeMenus();
             }
-            ScreenToolkit.post(new LostFocusEvent(previous, window));
+            EventPoster.post(new LostFocusEvent(previous, window));
         }
         if (window != null) {
-            ScreenToolkit.post(new WindowEvent(window, WindowEvent.WINDOW_GAINED_FOCUS, previous));
+            EventPoster.post(new WindowEvent(window, WindowEvent.WINDOW_GAINED_FOCUS, previous));
         }
         changes.raise();
     }

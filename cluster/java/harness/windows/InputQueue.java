@@ -89,7 +89,7 @@ final class InputQueue implements Runnable {
             }
             case CLOSE -> {
                 if (!peer.isBlocked()) {
-                    ScreenToolkit.post(new WindowEvent(peer.window, WindowEvent.WINDOW_CLOSING));
+                    EventPoster.post(new WindowEvent(peer.window, WindowEvent.WINDOW_CLOSING));
                 }
             }
             default -> throw new IllegalArgumentException(input.kind().name());

@@ -63,7 +63,7 @@ final class Keyboard {
         if (window != null) {
             KeyEvent event = new ScreenKeyEvent(window, id, time, modifiers, key, character, location);
             AWTAccessor.getKeyEventAccessor().setExtendedKeyCode(event, key);
-            ScreenToolkit.post(event);
+            EventPoster.post(event);
         }
     }
 

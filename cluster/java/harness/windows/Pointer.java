@@ -158,7 +158,7 @@ final class Pointer implements MouseInfoPeer {
     private void scroll(int notches) {
         if (hovered != null) {
             Point point = hovered.toLocal(position);
-            ScreenToolkit.post(new MouseWheelEvent(
+            EventPoster.post(new MouseWheelEvent(
                     hovered.target, MouseEvent.MOUSE_WHEEL, time, keys | buttons, point.x, point.y, position.x, position.y,
                     0, false, MouseWheelEvent.WHEEL_UNIT_SCROLL, LINES_PER_NOTCH, notches));
         }
@@ -171,7 +171,7 @@ final class Pointer implements MouseInfoPeer {
         Point point = peer.toLocal(position);
         int count = button == MouseEvent.NOBUTTON ? 0 : clicks;
         boolean opensPopup = id == MouseEvent.MOUSE_PRESSED && button == MouseEvent.BUTTON3;
-        ScreenToolkit.post(new MouseEvent(
+        EventPoster.post(new MouseEvent(
                 peer.target, id, time, keys | buttons, point.x, point.y, position.x, position.y, count, opensPopup, button));
     }
 

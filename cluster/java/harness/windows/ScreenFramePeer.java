@@ -51,7 +51,7 @@ final class ScreenFramePeer extends ScreenWindowPeer implements FramePeer {
         } else {
             frame.setBounds(normalBounds);
         }
-        ScreenToolkit.post(new WindowEvent(frame, WindowEvent.WINDOW_STATE_CHANGED, previous, wanted));
+        EventPoster.post(new WindowEvent(frame, WindowEvent.WINDOW_STATE_CHANGED, previous, wanted));
         manager.signalChange();
     }
 

@@ -1,6 +1,5 @@
 package javacluster.windows;
 
-import java.awt.AWTEvent;
 import java.awt.Canvas;
 import java.awt.Component;
 import java.awt.Dialog;
@@ -37,10 +36,6 @@ final class ScreenToolkit extends DesktoplessToolkit {
     ScreenToolkit(WindowManager manager, Pointer pointer) {
         this.manager = manager;
         this.pointer = pointer;
-    }
-
-    static void post(AWTEvent event) {
-        EventPoster.post(event);
     }
 
     static boolean hasPendingEvents() {

@@ -149,10 +149,10 @@ class ScreenWindowPeer extends SurfacePeer implements DialogPeer {
         Rectangle before = reportedBounds;
         reportedBounds = after;
         if (!after.getSize().equals(before.getSize())) {
-            ScreenToolkit.post(new ComponentEvent(window, ComponentEvent.COMPONENT_RESIZED));
+            EventPoster.post(new ComponentEvent(window, ComponentEvent.COMPONENT_RESIZED));
         }
         if (!after.getLocation().equals(before.getLocation())) {
-            ScreenToolkit.post(new ComponentEvent(window, ComponentEvent.COMPONENT_MOVED));
+            EventPoster.post(new ComponentEvent(window, ComponentEvent.COMPONENT_MOVED));
         }
     }
 

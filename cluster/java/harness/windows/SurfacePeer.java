@@ -110,7 +110,7 @@ abstract class SurfacePeer extends StatelessPeer {
             PaintEventDispatcher dispatcher = PaintEventDispatcher.getPaintEventDispatcher();
             PaintEvent event = dispatcher.createPaintEvent(target, 0, 0, bounds.width, bounds.height);
             if (event != null) {
-                ScreenToolkit.post(event);
+                EventPoster.post(event);
             }
         }
     }
