@@ -77,7 +77,8 @@ def test_each_assignment_of_the_repository_is_valid():
 
 def test_each_node_of_the_repository_is_valid():
     layout = Layout(peers=3)
-    texts = [text for each in list_manual_examples() for text in (each, f"{NODE}\n{each}")]
+    minimum = NODE[: re.search(r"^(gateway|java|work|sandbox):", NODE, re.MULTILINE).start()]
+    texts = [text for each in list_manual_examples() for text in (each, f"{minimum}\n{each}")]
     texts = [text for text in texts if is_accepted("node.yml", text)]
     assert len(texts) >= 3
     for text in (NODE, *texts, *(yaml.safe_dump(layout.document(node)) for node in layout.ids())):
