@@ -100,7 +100,9 @@ export class ProjectList extends EventTarget {
   #store(project, isViewed, name) {
     const { current, place } = this;
     const fields = { id: current?.id ?? createKey(), key: createKey(), place, name, isViewed };
-    this.current = { ...fields, changed: Date.now(), project: structuredClone(project) };
+    // A link stores two projects within a millisecond, and the database does not keep their order.
+    const changed = Math.max(Date.now(), (this.entries[0]?.changed ?? 0) + 1);
+    this.current = { ...fields, changed, project: structuredClone(project) };
     this.#change({ removed: current ? [current.key] : [], added: [this.current] });
   }
 
