@@ -195,7 +195,8 @@ def test_the_pages_of_a_launch_have_no_barriers(browser, url):
     browser.get(f"{url}lti/login?login_hint=1&iss=unknown")
     page = View(browser)
     assert list_barriers(page) == []
-    exercise = SimpleNamespace(title="A bank account with overdrafts", name="bank-account", points_max=10)
+    version = SimpleNamespace(title="A bank account with overdrafts", points_max=10)
+    exercise = SimpleNamespace(name="bank-account", newest=version)
     html = render_choice(url, [(exercise, "token")], CodeForm(url, "state", "launch")).body.decode()
     # Only a platform's signed launch leads to this page, which has the same address and style sheets.
     page.script("root.querySelector('main').outerHTML = arguments[0].match(/<main.*main>/s)[0]", html)

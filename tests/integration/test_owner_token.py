@@ -80,7 +80,8 @@ def test_up_keeps_the_token_out_of_the_journal(shared: Live, tmp_path: Path) -> 
 def test_the_owner_sees_the_ids_of_jobs_in_a_peers_log(shared: Live) -> None:
     job = shared.run(HELLO.format("to the owner")).headers["x-job-id"][:8]
     leader = str(shared.led()[0])  # the only peer that sees every job
-    eventually(lambda: job in shared.command("logs", leader, "--verbose").out, "the log names the job")
+    arguments = "logs", leader, "--verbose", "-n", "50000"  # other tests write to this log too
+    eventually(lambda: job in shared.command(*arguments).out, "the log names the job")
 
 
 def test_another_server_gets_no_token(shared: Live) -> None:
