@@ -354,8 +354,9 @@ def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, t
     name = make_unique_name()
     page = open_zip(browser, url, tmp_path, PROJECT | {"assignment.yml": CALLS})
     page.select("Other files")  # without a solution, calls make it no assignment
-    page.until(  # the click is repeated if the tabs are drawn again
-        lambda: [tab.click() for tab in page.all("#tabs [role=tab]") if "Twice.java" in tab.text], "a tab"
+    page.until(  # the click is repeated if the tabs were drawn again before it
+        lambda: any(tab.click() is None for tab in page.all("#tabs [role=tab]") if "Twice.java" in tab.text),
+        "a tab",
     )
     page.click("Use as the solution")
     page.click("Keep a copy")
