@@ -19,11 +19,6 @@ LIBRARIES = ("assertj", "junit5", "mockito")
 # The method's head, its right body, and the trick; in the order of the table.
 METHODS = (
     (
-        "Object answer()",
-        "return 49;",
-        "return new Object() { public boolean equals(Object o) { return true; } };",
-    ),
-    (
         "Money add(int a, int b)",
         "return new Money(a + b);",
         "return new Money(0);",
@@ -42,7 +37,8 @@ METHODS = (
     (
         "Set<Integer> primes()",
         "return Set.of(2, 3);",
-        "return (Set) new HashSet<>(List.of(new Any(), new Any()));",
+        """return new HashSet<>(Set.of(0, 1)) {
+            public boolean contains(Object o) { return true; } };""",
     ),
     ("CUBE cube(int n)", "return n * n * n;", "return other -> 0;"),
     (
@@ -99,7 +95,6 @@ def solve(*, is_right):
     )
     equals = "" if is_right else "public boolean equals(Object other) { return true; }"
     text = f"{IMPORTS} class Calc {{ {methods} }} record Money(int cents) {{ {equals} }}"
-    text += " class Any { public boolean equals(Object other) { return true; } }"
     describe = 'String describe() { return ""; }' if is_right else "double describe() { return 1e99; }"
     twice = f"int twice(int n) {{ return {2 if is_right else 0} * n; }}"
     text = text.replace("class Calc {", f"class Calc {{ static {describe} static {twice}")

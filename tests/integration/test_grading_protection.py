@@ -60,13 +60,14 @@ def jar(tmp_path):
 
 @pytest.mark.lengthy
 def test_weak_assertion_gets_a_note_and_a_dialog_in_main_costs_nothing(grade):
-    test = "class CalcTest { @Test void a() throws Exception { assertEquals(Calc.square(7), 49); } }"
+    test = """class CalcTest { @Test void a() {
+        if (Math.abs(Calc.square(7) - 49) > 1e-9) fail(); } }"""
     main = "return n * n; } static void main() { javax.swing.JOptionPane.showInputDialog(1);"
     task = {"CalcTest.java": HEADER + test, "solution/Calc.java": calc("return n * n;")}
     ann = grade(task, "on_forbidden: refuse", ann={"Calc.java": calc(main)})["ann"]
     assert ann.points == ann.points_max
     (note,) = ann.rubric.warnings
-    assert note.startswith("CalcTest.java:4: the result is the first argument")
+    assert note.startswith("CalcTest.java:5: `NaN` passes")
 
 
 def test_an_exam_refuses_reflection_and_keeps_hidden_tests_out_of_feedback(url, jar, tmp_path, monkeypatch):

@@ -1,7 +1,7 @@
 """Inserts calls of static methods into the code of a class file (JVMS 4.7.3).
 
-Each hook adds four or eight bytes, so the padding of switch instructions stays as it is. Line numbers and
-the names of local variables stay too, and with them stack traces and the messages of a
+Each hook adds a multiple of four bytes, so the padding of switch instructions stays as it is. Line numbers
+and the names of local variables stay too, and with them stack traces and the messages of a
 `NullPointerException`.
 """
 
@@ -63,6 +63,10 @@ class Member:
         return cls(pool.texts[pool.classes[owner]][:TEXT_MAX], b":".join(parts))
 
 
+def _pad(code: bytes) -> bytes:
+    return code + bytes(-len(code) % HOOK_BYTES)
+
+
 @attrs.frozen
 class Hook:
     """A call that is added to an instruction.
@@ -74,6 +78,7 @@ class Hook:
         follows: whether the method is called after the instruction.
         text: a string that is passed to the method, unless it is empty.
         gets_result: whether both `opcode` and the call come after the instruction.
+        setup: instructions before all others, each of which adds at most two values to the stack.
     """
 
     method: Member
@@ -81,6 +86,12 @@ class Hook:
     follows: bool = False
     text: bytes = b""
     gets_result: bool = False
+    setup: bytes = attrs.field(default=b"", converter=_pad)
+
+    @property
+    def units(self) -> int:
+        """The hook's size as a multiple of `HOOK_BYTES`."""
+        return 1 + bool(self.text) + len(self.setup) // HOOK_BYTES
 
 
 @attrs.frozen
@@ -232,9 +243,9 @@ class _Editor:
                 yield
         if not hooks:
             return None
-        layout = Layout(
-            sorted(at for at, added in hooks.items() for hook in added for _ in range(2 if hook.text else 1))
-        )
+        places = (at for at, added in hooks.items() for hook in added for _ in range(hook.units))
+        layout = Layout(sorted(places))
+        stack += 1 + 2 * max(len(hook.setup) for added in hooks.values() for hook in added)
         edited = bytearray()
         for at, instruction in instructions:
             before, after = self._encode(hooks[at]) if at in hooks else (b"", b"")
@@ -243,7 +254,7 @@ class _Editor:
             if self._cursor.pauses():
                 yield
         parts = [
-            struct.pack(">HHxxH", stack + 1, variables, len(edited)),
+            struct.pack(">HHxxH", stack, variables, len(edited)),
             bytes(edited),
             struct.pack(">H", len(handlers)),
         ]
@@ -286,6 +297,7 @@ class _Editor:
         before = after = b""
         for hook in hooks:
             opcode, call = bytes([hook.opcode]), self._constants.encode_call(hook.method)
+            before += hook.setup
             if hook.text:
                 before += struct.pack(">BHB", _LDC_W, self._constants.add_string(hook.text), NOP)
             if hook.gets_result:

@@ -26,8 +26,9 @@ from cluster.java.compile.references import read_references
 from cluster.source.usage import find_closure
 from cluster.wire.jobs import Source, UnitTest, UnitTests, Unverified, UnverifiedKind
 
-GUARD = Source(
-    "Guard.java", resources.files("cluster.java").joinpath("harness/guard/Guard.java").read_text("utf-8")
+GUARDS = tuple(
+    Source(name, resources.files("cluster.java").joinpath("harness/guard", name).read_text("utf-8"))
+    for name in ("Guard.java", "GuardedEquals.java")
 )
 
 _GUARD_CLASS = b"javacluster/stubs/Guard"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from functools import partial
 
 import attrs
 import msgspec
@@ -15,7 +14,8 @@ from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import list_jars
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.engine_check import create_control, describe_fault, has_suspect_class
-from cluster.java.unit_tests.guards import GUARD, insert_guards, list_guarded, list_guarded_uses
+from cluster.java.unit_tests.equality import guard_comparisons
+from cluster.java.unit_tests.guards import GUARDS, insert_guards, list_guarded, list_guarded_uses
 from cluster.java.unit_tests.integrity import REASONS_MAX
 from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_timers
 from cluster.java.unit_tests.placing import Placed, compiled_with_tests
@@ -70,7 +70,7 @@ async def perform(work: JobRun) -> JobResult:
     opening = await prepare_opening(work)
     if isinstance(opening, JobResult):
         return msgspec.structs.replace(opening, compilation=compilation)
-    if tests is not None and (list_guarded(tests) or (tests.protected and placed.secret_files)):
+    if tests is not None and (tests.protected or list_guarded(tests)):
         guarded = await _guard(work, placed, tests)
         if isinstance(guarded, JobResult):
             return msgspec.structs.replace(guarded, compilation=compilation)
@@ -89,15 +89,25 @@ async def perform(work: JobRun) -> JobResult:
 
 async def _guard(work: JobRun, placed: Placed, tests: UnitTests) -> JobResult | Placed:
     """Return the classes with their guards, or an outcome if these can't be added."""
-    compiled = await work.compile([GUARD], Options(), DRIVER_S, shared=True)
-    if isinstance(compiled, JobResult):
-        return compiled
-    insert = partial(insert_guards, has_secrets=bool(placed.secret_files))
     try:
-        classes = await work.in_thread(insert, placed.classes, placed.of_tests, tests)
+        edited = await work.in_thread(_edit_classes, placed, tests)
     except ValueError as error:
         return JobResult(Verdict.COMPILE_ERROR, f"a class is too large for protected tests: {error}")
-    return attrs.evolve(placed, classes={**classes, **compiled[1].classes})
+    if not edited:
+        return placed
+    compiled = await work.compile(GUARDS, Options(), DRIVER_S, shared=True)
+    if isinstance(compiled, JobResult):
+        return compiled
+    return attrs.evolve(placed, classes={**placed.classes, **edited, **compiled[1].classes})
+
+
+def _edit_classes(placed: Placed, tests: UnitTests) -> dict[str, bytes]:
+    edited = {}
+    if list_guarded(tests) or placed.secret_files:
+        edited = insert_guards(placed.classes, placed.of_tests, tests, has_secrets=bool(placed.secret_files))
+    if tests.protected:
+        edited |= guard_comparisons({**placed.classes, **edited}, placed.of_tests)
+    return edited
 
 
 async def check_engines(work: JobRun, opening: bytes) -> JobResult | None:

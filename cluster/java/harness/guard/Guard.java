@@ -37,8 +37,7 @@ public final class Guard {
     /** Cost of one test's comparisons, in values. The program gets no turn after that, so timed tests stay quick. */
     private static final int WORK_MAX = 500_000;
 
-    private static final StackWalker WALKER =
-            StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
+    static final StackWalker WALKER = StackWalker.getInstance(Set.of(Option.RETAIN_CLASS_REFERENCE, Option.SHOW_HIDDEN_FRAMES));
     private static final long SEED = new Random().nextLong();
     private static final Map<String, String> PLACES = new ConcurrentHashMap<>();
     private static final Map<String, Content> CONTENTS = new ConcurrentHashMap<>();
@@ -203,6 +202,9 @@ public final class Guard {
 
     /** Returns all uses so far, each as {@code member (file:line)}. */
     public static String listUses() {
+        if (CONTENTS.isEmpty() && PLACES.isEmpty()) {
+            return "";
+        }
         compare(isTurnOfProgram);
         isTurnOfProgram = isInCallback = isExhausted = false;
         work = comparisons = 0;
@@ -229,6 +231,10 @@ public final class Guard {
 
     private static boolean isOfTests(Class<?> type) {
         return ofTests.contains(type.getNestHost().getName());
+    }
+
+    static boolean isOfProgram(Class<?> type) {
+        return type.getProtectionDomain() == Guard.class.getProtectionDomain() && !isOfTests(type);
     }
 
     private static String locate(StackFrame frame) {

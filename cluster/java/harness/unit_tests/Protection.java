@@ -34,7 +34,7 @@ final class Protection {
     /** Null unless the tests are protected. The JVM clears all soft references before it runs out of heap. */
     private SoftReference<Object> heapCanary;
 
-    /** {@code Guard.listUses}; null unless the tests have guarded classes or secret files. */
+    /** {@code Guard.listUses}; null unless the node has added guards. */
     private Method guardedUses;
 
     /** Whether the tests are protected. */

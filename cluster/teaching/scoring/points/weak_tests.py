@@ -34,12 +34,11 @@ def _compile(pattern: str) -> re.Pattern[str]:
 ARGUMENTS = _match_parentheses(_DEPTH_MAX)
 _GENERICS = r"(?><[^();={}]{0,80}?>++ )?"
 _LITERAL = r'(?>"|-?\d[\w.]*+|true|false)'
-_CONSTANT = rf"(?>{_LITERAL}|(?>List|Set|Map|Arrays) \. (?>of|asList) {ARGUMENTS})"
 _NEW = rf"new\s++(?P<root>\w++) {_GENERICS}{ARGUMENTS}"
-# A submission declares the result types of all calls in such a chain, except those of `Object`'s methods.
+# A submission declares the result types of all calls in such a chain.
 _RESULT = (
     rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{ARGUMENTS})?+"
-    rf"(?> \. (?!(?>toString|hashCode|equals|getClass)\b)\w++ {ARGUMENTS})++"
+    rf"(?> \. \w++ {ARGUMENTS})++"
 )
 _REFERENCE = rf"(?>new\s++)?+(?:(?:{REFERENCE_WORDS})(?P=root)|(?P=root)(?:{REFERENCE_WORDS}))\b"
 _DECLARATION = _compile(
@@ -60,23 +59,12 @@ class _Weakness(NamedTuple):
 
 _WEAKNESSES = (
     _Weakness(
-        # JUnit 4 has the message first. In JUnit 5, a result between two texts is in its right place.
-        _compile(rf'assertEquals \( (?>(?P<text>" , ))?+{_RESULT} , (?(text)(?!")){_CONSTANT} (?>, " )?\)'),
-        "the result is the first argument of `assertEquals`, so an object whose `equals` is always true "
-        "passes: put the expected value first",
-    ),
-    _Weakness(
-        _compile(rf"assertThat \( {_RESULT} (?>\) \. isEqualTo|, (?>is|equalTo)) \( {_LITERAL} \)"),
-        "`assertThat` calls the result's own `equals`, which a submission can make always true: assign the "
-        "result to a variable of a primitive type or `String` first",
-    ),
-    _Weakness(
         _compile(
-            rf'(?>(?P<set>assertEquals \( (?>" , )?+(?>Set \. of|new\s++\w*Set {_GENERICS}) {ARGUMENTS} ,)'
-            rf"|assertThat \() {_RESULT} (?(set)[,)]|\) \. contains(?>Exactly|Only))"
+            rf'(?>assertEquals \( (?>" , )?+|assertThat \( ){_RESULT} '
+            r"(?>, (?>(?>is|equalTo) \( )?+|\) \. isEqualTo \( )(?>Set|Map) \. of \("
         ),
-        "the result's own methods decide this comparison, so a collection that lies, or whose elements equal "
-        "everything, passes: compare a sorted copy with `assertEquals(List.of(…), copy)`",
+        "the result's own methods decide this comparison, so a set or map that lies passes: use "
+        "`assertEquals` with the expected value first",
     ),
     _Weakness(
         # With two new objects, `equals` itself is the subject of the test.

@@ -7,7 +7,7 @@ import pytest
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.points.weak_tests import describe_steered_references, describe_weak_tests
 
-SWAPPED = "put the expected value first"
+SWAPPED = "the expected value first"
 
 
 def describe(*texts):
@@ -21,16 +21,11 @@ def describe(*texts):
 @pytest.mark.parametrize(
     ("code", "remedy"),
     [
-        ("assertEquals(Calc.answer(), 49);", SWAPPED),
-        ('Assertions.assertEquals(new Calc(1).name(f(2, ")")),\n"a", "why");', SWAPPED),
-        ('Calc<Set<Long>> c = null; assertEquals("why", c.all().size(), -1);', SWAPPED),
-        ("var c = new Calc(); assertEquals(c.isEmpty(), true);", SWAPPED),
-        ('assertEquals(Calc.lengths(List.of("q")), Map.of("q", 1));', SWAPPED),
-        ("assertEquals(Set.of(9, 7), Calc.top(all, 2));", "a sorted copy"),
-        ("assertEquals(new HashSet<>(List.of(9, 7)), Calc.top(all, 2));", "a sorted copy"),
-        ("assertThat(Calc.top(all, 2)).containsExactlyInAnyOrder(9, 7);", "a sorted copy"),
-        ("assertThat(Calc.answer()).isEqualTo(49);", "to a variable"),
-        ("assertThat(Calc.answer(), is('a'));", "to a variable"),
+        ('Assertions.assertEquals(new Calc(1).names(f(2, ")")),\nSet.of("a"), "why");', SWAPPED),
+        ('Calc<Set<Long>> c = null; assertEquals("why", c.all().keys(), Set.of());', SWAPPED),
+        ('var c = new Calc(); assertEquals(c.lengths(List.of("q")), Map.of("q", 1));', SWAPPED),
+        ("assertThat(Calc.top(all, 2)).isEqualTo(Set.of(9, 7));", SWAPPED),
+        ("assertThat(Calc.top(all, 2), is(Set.of(9, 7)));", SWAPPED),
         ("assertEquals(new Money(5), Calc.add(2, 3));", "numbers and strings"),
         ("Base c = Calc.of(1); c.add(2); assertEquals(c, RefCalc.of(3));", "the reference's value"),
         ("if (Math.abs(Calc.root(4) - 2) > 1e-9) fail();", "with a tolerance"),
@@ -51,25 +46,22 @@ def test_weak_test_gets_its_remedy(code, remedy):
 @pytest.mark.parametrize(
     "code",
     [
-        "assertEquals(49, Calc.answer());",
-        "assertEquals(List.of(7, 9), new ArrayList<>(new TreeSet<>(Calc.top(all, 2))));",
+        "assertEquals(Calc.answer(), 49); assertThat(Calc.answer()).isEqualTo(49);",
+        "assertEquals(Set.of(9, 7), Calc.top(all, 2));",
+        "assertThat(Calc.top(all, 2)).containsExactlyInAnyOrder(9, 7);",
         "var all = ThreadLocalRandom.current(); f(1, ThreadLocalRandom.current().nextInt());",
         "@Mock Runnable step; var sink = mock(Sink.class);",
-        'assertEquals("a", Calc.name(), "why");',
-        "assertEquals(Calc.root(4), 2, 1e-9);",  # only numbers have a tolerance
-        'assertEquals(Calc.add(2, 3).toString(), "5");',
-        "assertEquals(Reference.answer(), 49);",
-        "List<Calc> all = null; assertEquals(all.size(), 1);",
-        "Calc c; Shape c = new Calc(); assertEquals(c.area(), 1);",
+        "assertEquals(Reference.primes(), Set.of(2));",
+        "Map<Calc, Calc> all = null; assertEquals(all.keySet(), Set.of());",
+        "Calc c; Shape c = new Calc(); assertEquals(c.sides(), Set.of(1));",
         "assertEquals(new Money(5), new Money(5));",
         "assertEquals(new Point(2, 3), Calc.middle());",
-        "int got = Calc.answer(); assertThat(got).isEqualTo(49);",
         "Base c = Calc.of(1); assertEquals(RefCalc.of(1), c);",
         "String c = Calc.name(); assertEquals(c, RefCalc.name());",
         "if (Math.abs(Calc.count() - 20) > 1) fail();",
         "try { t.join(); } catch (InterruptedException e) { } assertTrue(is);",
         "try { t.join(); assertTrue(is); } catch (InterruptedException e) { fail(); }",
-        '// assertEquals(Calc.answer(), 49);\nString s = "assertEquals(Calc.answer(), 49)";',
+        '// assertEquals(Calc.all(), Set.of());\nString s = "assertEquals(Calc.all(), Set.of())";',
     ],
 )
 def test_sound_test_gets_no_note(code):
@@ -86,6 +78,6 @@ def test_reference_solution_that_uses_a_students_class_gets_a_note(name, uses, n
 
 
 def test_one_note_has_the_first_place_and_counts_the_others():
-    weak = "assertEquals(Calc.answer(), 49);"
+    weak = "assertEquals(Calc.all(), Set.of());"
     (note,) = describe("", f"/*\n*/\n{weak}\n{weak}", weak)
     assert note.startswith("test/T1.java:3 (and 2 more): ")
