@@ -42,6 +42,7 @@ _HARMLESS_ANNOTATIONS = frozenset(
 """Annotations whose values are no weights, or are applied."""
 
 _WEIGHT_WORD = re.compile(r"(?<![a-z])(?:po?i?nts?|pts|score|weight|marks?|grade)", re.IGNORECASE)
+_TMC = "fi.helsinki.cs.tmc.edutestutils"
 _NUMBER = re.compile(r"\d+(?:\.\d+)?")
 
 
@@ -108,10 +109,25 @@ def _check_annotations(rubric: Rubric, tests: Sequence[DeclaredTest]) -> Iterato
     for name, weights in found.items():
         if set(weights.values()) == {DEFAULT_POINTS}:
             continue
-        apply = Answer("These are the points", {"points": weights}) if weights else Answer("Set `points`")
+        apply = Answer("These are the points", {"points": weights}) if weights else _offer_labels(rubric)
         ignore = confirm(f"{name} has no points", "It has no points")
         answers = (apply, ignore) if _WEIGHT_WORD.search(name) else (ignore, apply)
         yield Doubt(f"{name} may give the tests points, and is not applied", answers)
+
+
+def _offer_labels(rubric: Rubric) -> Answer:
+    """Offer TestMyCode's rule: a label such as `@Points("36.1")` earns a point if all its tests pass."""
+    keys = {item.unit[:2]: item.key for item in rubric.items if item.unit}
+    groups: dict[str, list[str]] = {}
+    for test in find_declared_tests(rubric.assignment):
+        label = " ".join({each.text("value") for each in test.annotations if each.name == "Points"})
+        if key := keys.get((test.test_class, test.method)):
+            groups.setdefault(label, []).append(glob.escape(key))
+    # A test can't be in two groups.
+    if any(" " in label for label in groups) or all(_TMC not in s.text for s in rubric.assignment.sources):
+        return Answer("Set `points`")
+    listed = [{"tests": tests, "points": 1 if label else 0} for label, tests in groups.items()]
+    return Answer("Each label earns a point if all its tests pass", {"groups": listed})
 
 
 def _list_weights(test: DeclaredTest) -> Iterator[tuple[str, str]]:

@@ -102,10 +102,10 @@ def choose_main_class(assignment: Assignment, main_classes: Sequence[str]) -> An
         for test in unassigned:
             if test.lower().startswith(simple):
                 by_pattern.setdefault(f"{test[: len(simple)]}*", name)
-    return Answer(
-        "Set `main_class` to one class, or to one by the tests' names",
-        {"main_class": by_pattern or next(iter(main_classes), "Main")},
-    )
+    meaning = "Set `main_class` to one class, or to one by the tests' names"
+    if not by_pattern and len(main_classes) > 1:  # a guess would be pasted unread
+        return Answer(f"{meaning}: {' or '.join(main_classes)}")
+    return Answer(meaning, {"main_class": by_pattern or next(iter(main_classes), "Main")})
 
 
 def _describe_failure(grade: Grade, test: Test) -> str:

@@ -49,6 +49,22 @@ def test_points_that_differ_from_the_stated_maximum_are_a_doubt(tmp_path, invoca
     assert len([*check_weights(build(tmp_path, PRAIRIELEARN, invocations))]) == doubts
 
 
+TMC = "import fi.helsinki.cs.tmc.edutestutils.Points;"
+
+
+@pytest.mark.parametrize(
+    ("head", "settings"),
+    [
+        (f'{TMC} @Points("36.1")', {"groups": [{"tests": ["Checks.pays"], "points": 1}]}),
+        (f'{TMC} @Points("36.1 36.2")', {}),
+        ('@Points("36.1")', {}),
+    ],
+)
+def test_single_labels_of_test_my_code_are_offered_as_groups(tmp_path, head, settings):
+    (doubt,) = check_weights(build(tmp_path, {"Checks.java": f"{head} {TEST}"}))
+    assert doubt.answers[0].settings == settings
+
+
 @pytest.mark.parametrize(
     ("scheme", "share"), [(None, 0), (Scheme("", (Criterion("", 5, (Selection(),)),)), 1)]
 )
