@@ -62,11 +62,11 @@ class SourceText(NamedTuple):
     is_legacy: bool
 
 
-def decode_source(data: bytes) -> SourceText:
+def decode_source(data: bytes, stated: str = "") -> SourceText:
     """Decode a source as its author's editor saved it. A byte that is no letter may be in a comment."""
-    encoding = _detect(data)
+    encoding = stated or _detect(data)
     text = data.removeprefix(codecs.BOM_UTF8).decode(encoding, "replace")
-    is_legacy = encoding == _LEGACY and not data.isascii()
+    is_legacy = not stated and encoding == _LEGACY and not data.isascii()
     return SourceText(text.replace("\r\n", "\n").replace("\r", "\n"), is_legacy)
 
 

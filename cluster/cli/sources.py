@@ -160,7 +160,12 @@ def _decode(data: bytes, file: Path) -> str:
     if is_legacy and "\0" in text:
         raise JobError(f"{file}: this is a binary file, not a Java source")
     if is_legacy:
-        _warn_once(f"{file}{LEGACY_ENCODING}")
+        from cluster.projects.files import find_legacy_encoding  # slow to import
+
+        if stated := find_legacy_encoding(file):
+            text = decode_source(data, stated).text
+        else:
+            _warn_once(f"{file}{LEGACY_ENCODING}")
     # As for plain `java`, a file with another ending may be a script. Its first line stays, but is empty.
     return text if file.suffix == SOURCE_ENDING else _SHEBANG.sub("", text)
 

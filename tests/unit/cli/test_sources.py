@@ -42,6 +42,23 @@ def test_windows_1252_is_read_with_a_warning(tmp_path, capsys):
     assert capsys.readouterr().err == f"warning: {file} is not UTF-8, and was read as Windows-1252\n"
 
 
+@pytest.mark.parametrize(
+    ("build", "text", "word"),
+    [
+        ("pom.xml", "<project.build.sourceEncoding>ISO-8859-2</project.build.sourceEncoding>", "żółw"),
+        ("build.gradle", "compileJava.options.encoding = 'ISO-8859-2'", "żółw"),
+        ("pom.xml", "<encoding>UTF-8</encoding>", "¿ó³w"),
+        ("pom.xml", "<encoding>hex</encoding>", "¿ó³w"),
+    ],
+)
+def test_legacy_source_is_read_in_the_encoding_that_its_build_states(tmp_path, capsys, build, text, word):
+    (tmp_path / build).write_text(text)
+    (tmp_path / "src").mkdir()
+    (tmp_path / "src/A.java").write_bytes("class A {} // żółw".encode("iso-8859-2"))
+    assert read_sources([tmp_path / "src/A.java"]) == {"A.java": f"class A {{}} // {word}"}
+    assert bool(capsys.readouterr().err) == (word != "żółw")
+
+
 def test_a_binary_file_is_refused(tmp_path):
     (tmp_path / "A.class").write_bytes(b"\xca\xfe\xba\xbe\0\0\0=")
     with pytest.raises(JobError, match="binary file"):
