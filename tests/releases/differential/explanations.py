@@ -48,9 +48,10 @@ EXPLANATIONS: tuple[Explanation, ...] = (
         "a program could forge its results by default",
     ),
     Explanation(
-        "test+junit4+junit-xml",
-        r'^test file report\.xml: [-+] +<testcase classname="shop\.CalcTest" name="two" ',
-        "a module's classes share a JVM, as with Maven, and the report has the order of their run",
+        "test+junit4",
+        r'^test file report\.xml: [-+] +<testcase classname="shop\.CalcTest" name="two" '
+        r"|^test stdout: [-+] FAILED  shop\.OldTest: 1 of 3 tests passed, 1 failed, 1 skipped ",
+        "a module's classes share a JVM, as with Maven, and both reports have the order of their run",
     ),
     Explanation(
         "run+output-limit",
