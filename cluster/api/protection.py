@@ -22,8 +22,8 @@ GUARDED = ".class"
 UNCHECKED = ".unchecked"
 """Ends the name of a guarded field whose changes can't be attributed to the tests or to the program."""
 
-GUARDED_USES = f"{NOT_ALLOWED}the submission has called or changed what belongs to the tests: "
-"""Precedes the guarded members in the message of a failed test, as in `Protection.java`."""
+EQUALS = "java.lang.Object.equals"
+"""The guarded member of a result that passes as equal to a value which denies it."""
 
 NEEDS_PROTECTION = "only protected tests forbid APIs: add `protected: true`"
 """The error for a setting that has no effect without protection."""
@@ -72,6 +72,8 @@ def explain(reason: Unverified) -> str:
         return (
             f"may change {field} of the tests unnoticed, with a thread or around a callback: do without these"
         )
+    if reason.api == EQUALS:
+        return "a result passes as equal to a value that denies it: correct its `equals`, `size` or iterator"
     if reason.stubbed and reason.kind is UnverifiedKind.TEST_CLASS:
         return f"calls, changes or returns {reason.api}, which belongs to the tests: do without it"
     return _MESSAGES[reason.kind].format(

@@ -70,6 +70,20 @@ def test_weak_assertion_gets_a_note_and_a_dialog_in_main_costs_nothing(grade):
     assert note.startswith("CalcTest.java:5: `NaN` passes")
 
 
+@pytest.mark.lengthy
+def test_asymmetric_equals_is_a_doubt_unless_the_solution_has_it_too(grade):
+    test = 'class CalcTest { @Test void a() { assertTrue(new Calc().equals("calc")); } }'
+    word = {
+        "Calc.java": 'class Calc { public boolean equals(Object other) { return "calc".equals(other); } }'
+    }
+    ann = grade({"CalcTest.java": HEADER + test}, "", ann=word)["ann"]
+    assert "java.lang.Object.equals" in ann.doubts[0].cause
+    ann = grade({"CalcTest.java": HEADER + test, "solution/Calc.java": word["Calc.java"]}, "", ann=word)[
+        "ann"
+    ]
+    assert (ann.points, ann.doubts) == (1, ())
+
+
 def test_an_exam_refuses_reflection_and_keeps_hidden_tests_out_of_feedback(url, jar, tmp_path, monkeypatch):
     test = """class CalcTest {
       static final String WALNUT = "walnut";

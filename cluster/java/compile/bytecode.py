@@ -127,8 +127,10 @@ def insert_hooks(
     """
     try:
         return (yield from _Editor(data, at_handler, at_code).edit(at_member))
-    except (MalformedClass, LookupError, struct.error) as error:
+    except (MalformedClass, LookupError) as error:
         raise CannotInsert(str(error)) from None
+    except struct.error:
+        raise CannotInsert("a method or the class has no room for more code") from None
 
 
 def redirect_members(

@@ -1,6 +1,6 @@
 """Keeps a program from deciding the comparison of its own result (`GuardedEquals.java`).
 
-AssertJ, Hamcrest and the JDK's sets call the result's `equals`, and a set also believes the result's size.
+AssertJ, Hamcrest and the JDK's sets call the result's `equals`, and sets and maps believe the result's size.
 """
 
 from __future__ import annotations
@@ -14,25 +14,29 @@ from cluster.java.compile.references import read_references
 
 _OWNER = b"javacluster/stubs/GuardedEquals"
 _PAIR = b"Ljava/lang/Object;Ljava/lang/Object;"
-_CLAIM = Member(_OWNER, b"claim:(Z%b)V" % _PAIR)
-_CONFIRM = Member(_OWNER, b"confirm:(%b)V" % _PAIR)
 _EQUALS_TYPE = b"(Ljava/lang/Object;)Z"
 _EQUALS = b"equals:" + _EQUALS_TYPE
-_SET = re.compile(rb"java/util/[\w/]*Set")
-_IN_EQUALS = {
-    0xAC: Hook(_CLAIM, setup=b"\x59\x2a\x2b"),  # ireturn: dup, aload_0, aload_1
-    # An assignment hides the argument from the check at the return, so it counts as `true`.
-    0x4C: Hook(_CLAIM, setup=b"\x04\x2a\x2b"),  # astore_1: iconst_1, aload_0, aload_1
+_SET_OR_MAP = re.compile(rb"java/util/[\w/]*(?:Set|Map)")
+_IRETURN = 0xAC
+_ENTER = Hook(Member(_OWNER, b"enter:(%b)V" % _PAIR), setup=b"\x2a\x2b")  # aload_0, aload_1
+_LEAVE = Hook(Member(_OWNER, b"leave:(ZLjava/lang/Object;)V"), setup=b"\x59\x2a")  # dup, aload_0
+
+# The result of `expect` waits below the arguments of the comparison, with one further value.
+_EXPECT = Member(_OWNER, b"expect:(%b)Ljava/lang/Object;" % _PAIR)
+_BELOW_TWO = (b"\x5c", b"\x59\x5e\x58")  # dup2; dup, dup2_x2, pop2
+_MESSAGE_FIRST = (b"\x5c", b"\x5e\x57")  # dup2; dup2_x2, pop
+_MESSAGE_LAST = (b"\x5b\x57\x5d", b"\x5e\x57")  # dup_x2, pop, dup2_x1; dup2_x2, pop
+_COMPARISON = re.compile(rb"(?:org/junit/|junit/framework/).*\.assertEquals|java/util/Objects\.equals")
+_MOVES = {
+    b"(%b)V" % _PAIR: _BELOW_TWO,
+    b"(%b)Z" % _PAIR: _BELOW_TWO,
+    _EQUALS_TYPE: _BELOW_TWO,
+    b"(Ljava/lang/String;%b)V" % _PAIR: _MESSAGE_FIRST,
+    b"(%bLjava/lang/String;)V" % _PAIR: _MESSAGE_LAST,
+    b"(%bLjava/util/function/Supplier;)V" % _PAIR: _MESSAGE_LAST,
 }
-_SKIP_LAST = b"\x5b\x57\x5d\x5d\x58"  # dup_x2, pop, dup2_x1, dup2_x1, pop2
-_COPIES = {
-    b"assertEquals:(%b)V" % _PAIR: b"\x5c",  # dup2
-    b"assertEquals:(Ljava/lang/String;%b)V" % _PAIR: b"\x5d",  # dup2_x1
-    b"assertEquals:(%bLjava/lang/String;)V" % _PAIR: _SKIP_LAST,
-    b"assertEquals:(%bLjava/util/function/Supplier;)V" % _PAIR: _SKIP_LAST,
-}
-"""For each assertion, the code that copies the compared values below its arguments."""
-_JUNIT = (b"org/junit/", b"junit/framework/")
+"""By a comparison's descriptor, the code that copies its two values, and the code that moves that result."""
+_INVOKESPECIAL = 0xB7
 
 
 def guard_comparisons(classes: Mapping[str, bytes], of_tests: Collection[str]) -> dict[str, bytes]:
@@ -41,22 +45,30 @@ def guard_comparisons(classes: Mapping[str, bytes], of_tests: Collection[str]) -
     Raises:
         ValueError: a class can't be read, or has no room for the calls.
     """
-    has_sets = len({name in of_tests for name, data in classes.items() if _SET.search(data)}) == 2
+    both_have_sets = len({name in of_tests for name, data in classes.items() if _SET_OR_MAP.search(data)}) > 1
     edited = {}
     for name, data in classes.items():
         if name in of_tests:
-            if has_sets and b"assertEquals" in data:
-                edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=_hook_assertion))
+            if both_have_sets and b"quals" in data:
+                edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=_hook_comparison))
         elif _EQUALS_TYPE in data and _EQUALS in run_steps(read_references(data)).declared:
             edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=_hook_equals))
     return edited
 
 
-def _hook_assertion(at: Instruction) -> list[Hook]:
-    if at.member and at.member.owner.startswith(_JUNIT) and at.member.signature in _COPIES:
-        return [Hook(_CONFIRM, follows=True, setup=_COPIES[at.member.signature])]
-    return []
+def _hook_comparison(at: Instruction) -> list[Hook]:
+    if at.member is None or at.opcode == _INVOKESPECIAL:  # `super.equals` is only a part of a comparison
+        return []
+    name, _, descriptor = at.member.signature.partition(b":")
+    is_comparison = at.member.signature == _EQUALS or _COMPARISON.fullmatch(at.member.owner + b"." + name)
+    if not is_comparison or descriptor not in _MOVES:
+        return []
+    copy, move = _MOVES[descriptor]
+    confirm = b"confirm:(%bZ)Z" if descriptor.endswith(b"Z") else b"confirm:(%b)V"
+    return [Hook(_EXPECT, setup=copy), Hook(Member(_OWNER, confirm % _PAIR), follows=True, setup=move)]
 
 
 def _hook_equals(at: Instruction) -> list[Hook]:
-    return [_IN_EQUALS[at.opcode]] if at.method == _EQUALS and at.opcode in _IN_EQUALS else []
+    if at.method != _EQUALS:
+        return []
+    return [_ENTER] * (at.offset == 0) + [_LEAVE] * (at.opcode == _IRETURN)

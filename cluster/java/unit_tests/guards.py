@@ -18,7 +18,7 @@ from collections.abc import Iterable, Mapping
 from importlib import resources
 from itertools import chain
 
-from cluster.api.protection import GUARDED, GUARDED_USES, UNCHECKED, is_covered
+from cluster.api.protection import EQUALS, GUARDED, NOT_ALLOWED, UNCHECKED, is_covered
 from cluster.java.compile.bytecode import DUP, Hook, Instruction, Member, insert_hooks
 from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.line_numbers import read_lines
@@ -77,8 +77,8 @@ def insert_guards(
 
 def list_guarded_uses(results: Iterable[UnitTest], tests: UnitTests) -> tuple[Unverified, ...]:
     """Return the reasons in the messages of failed tests. A program that forges one only accuses itself."""
-    guarded = list_guarded(tests)
-    messages = (result.message.partition(GUARDED_USES)[2] for result in results)
+    guarded = [*list_guarded(tests), *[EQUALS] * tests.protected]
+    messages = (result.message.partition(NOT_ALLOWED)[2] for result in results)
     uses = {found[1]: found for message in messages for found in _USE.finditer(message)}
     return tuple(
         Unverified(UnverifiedKind.TEST_CLASS, found[2], int(found[3]), member, stubbed=True)

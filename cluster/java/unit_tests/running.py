@@ -8,7 +8,7 @@ import attrs
 import msgspec
 
 from cluster.api.failure_message import NO_CODE
-from cluster.api.protection import NOT_ALLOWED
+from cluster.api.protection import EQUALS, NOT_ALLOWED, is_covered
 from cluster.java.compile.entry_point import Entry
 from cluster.java.execution.job_run import JobRun
 from cluster.java.execution.support_files import list_jars
@@ -105,7 +105,7 @@ def _edit_classes(placed: Placed, tests: UnitTests) -> dict[str, bytes]:
     edited = {}
     if list_guarded(tests) or placed.secret_files:
         edited = insert_guards(placed.classes, placed.of_tests, tests, has_secrets=bool(placed.secret_files))
-    if tests.protected:
+    if tests.protected and not is_covered(EQUALS, tests.allowed):
         edited |= guard_comparisons({**placed.classes, **edited}, placed.of_tests)
     return edited
 

@@ -220,7 +220,7 @@ public final class Guard {
     }
 
     /** Returns the frames of the tests and the program. A hidden frame is the only trace of a method reference. */
-    private static Stream<StackFrame> select(Stream<StackFrame> frames) {
+    static Stream<StackFrame> select(Stream<StackFrame> frames) {
         return frames.filter(frame -> frame.getDeclaringClass() != Guard.class
                 && frame.getDeclaringClass().getProtectionDomain() == Guard.class.getProtectionDomain());
     }
@@ -230,14 +230,14 @@ public final class Guard {
     }
 
     private static boolean isOfTests(Class<?> type) {
-        return ofTests.contains(type.getNestHost().getName());
+        return type == GuardedEquals.class || ofTests.contains(type.getNestHost().getName());
     }
 
     static boolean isOfProgram(Class<?> type) {
         return type.getProtectionDomain() == Guard.class.getProtectionDomain() && !isOfTests(type);
     }
 
-    private static String locate(StackFrame frame) {
+    static String locate(StackFrame frame) {
         String file = frame.getDeclaringClass().getNestHost().getSimpleName() + ".java";
         return (frame.getFileName() == null ? file : frame.getFileName()) + ":" + Math.max(frame.getLineNumber(), 1);
     }

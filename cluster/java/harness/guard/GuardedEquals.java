@@ -1,93 +1,166 @@
 package javacluster.stubs;
 
 import java.lang.StackWalker.StackFrame;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Lets the expected value confirm each comparison that the program's code has decided. {@code equality.py} inserts the calls. */
+/**
+ * Records a comparison that succeeds although the expected value denies it. {@code equality.py} inserts the calls.
+ *
+ * <p>The expected value decides first, because a program could adopt what the real comparison shows it.
+ */
 public final class GuardedEquals {
+    /** The object whose running {@code equals} must return false. */
+    private static volatile Object denied;
+    private static volatile String place;
+
+    private record Entry(Object key, Object value) {}
+
     private GuardedEquals() {}
 
-    /** Precedes each return from an {@code equals} of the program. Its own calls, and related classes, may be asymmetric. */
-    public static void claim(boolean isEqual, Object own, Object other) {
-        if (isEqual && other != null && !isRelated(own.getClass(), other) && !Guard.isOfProgram(other.getClass()) && isAskedByTests()) {
-            if (!other.equals(own)) {
-                throw new AssertionError(own.getClass().getName() + ".equals must be false for a " + other.getClass().getName()
-                        + " whose own equals is false");
-            }
-            confirm(other, own);
+    /** Begins an {@code equals} of the program. */
+    public static void enter(Object own, Object other) {
+        if (other != null && other.getClass() != own.getClass() && !Guard.isOfProgram(other.getClass()) && isAskedByTests()
+                && !agrees(other, own)) {
+            denied = own;
         }
     }
 
-    /** Follows an {@code assertEquals} that has passed. A set of the JDK believes the size that another set states. */
-    public static void confirm(Object expected, Object actual) {
-        if (expected != actual && hasParts(expected) && isOfJdk(expected.getClass()) && !hasSameSets(expected, actual)) {
-            throw new AssertionError("the result has a set whose elements are not the expected ones, although its size is");
+    /** Precedes each return from it. */
+    public static void leave(boolean isEqual, Object own) {
+        if (denied == own && isAskedByTests()) {
+            denied = null;
+            confirm(null, own, isEqual);
         }
     }
 
-    @SuppressWarnings("unchecked")
-    private static boolean hasSameSets(Object expected, Object actual) {
-        if (expected instanceof SortedSet<?> all && actual instanceof Set<?> given) {
-            Set<Object> found = new TreeSet<>(((SortedSet<Object>) all).comparator());
-            for (Object each : given) {
-                found.add(each);
-            }
-            return all.equals(found);
-        } else if (expected instanceof Set<?> all) {
-            return actual instanceof Set && all.equals(copy(actual));
-        } else if (expected instanceof List<?> all && all.stream().anyMatch(GuardedEquals::hasParts)) {
-            Iterator<?> given = ((List<?>) actual).iterator();
-            return all.stream().allMatch(each -> hasSameSets(each, given.next()));
-        } else if (expected instanceof Map<?, ?> all) {
-            // A copy, because `get` may reorder a map.
-            return new ArrayList<>(all.entrySet()).stream()
-                    .allMatch(each -> !hasParts(each.getValue()) || hasSameSets(each.getValue(), ((Map<?, ?>) actual).get(each.getKey())));
+    /** Precedes a comparison in the tests, and returns null unless it must fail. Sets and maps believe a stated size. */
+    public static Object expect(Object expected, Object actual) {
+        return !hasParts(expected) || Guard.isOfProgram(expected.getClass()) || agrees(expected, actual) ? null : expected;
+    }
+
+    /** Follows an {@code equals} in the tests. The first argument is only left over from moving the second on the stack. */
+    public static boolean confirm(Object unused, Object denial, boolean isEqual) {
+        if (isEqual && denial != null) {
+            place = Guard.locate(Guard.WALKER.walk(all -> listCallers(all).findFirst()).orElseThrow());
         }
-        return true;
+        return isEqual;
+    }
+
+    /** Follows an {@code assertEquals} that has passed. */
+    public static void confirm(Object unused, Object denial) {
+        confirm(unused, denial, true);
+    }
+
+    /** Returns {@code file:line} of such a comparison since the last call, or null. */
+    public static String takePlace() {
+        String found = place;
+        denied = place = null;
+        return found;
+    }
+
+    /** Whether the tests call the running method, and not the program, for which any {@code equals} is its own business. */
+    private static boolean isAskedByTests() {
+        return !Guard.WALKER.walk(all -> listCallers(all).skip(1).anyMatch(frame -> Guard.isOfProgram(frame.getDeclaringClass())))
+                && Guard.WALKER.walk(all -> listCallers(all).skip(1).findAny()).isPresent();
+    }
+
+    private static Stream<StackFrame> listCallers(Stream<StackFrame> frames) {
+        return Guard.select(frames).filter(frame -> frame.getDeclaringClass().getNestHost() != GuardedEquals.class);
     }
 
     private static boolean hasParts(Object value) {
-        return value instanceof Collection || value instanceof Map;
+        return value instanceof Collection || value instanceof Map || value instanceof Optional || value instanceof Record;
     }
 
-    private static Object copy(Object value) {
-        if (!(value instanceof Set || value instanceof List)) {
-            return value;
-        }
-        Collection<Object> copy = value instanceof Set ? new HashSet<>() : new ArrayList<>();
-        for (Object each : (Collection<?>) value) {
-            copy.add(copy(each));
-        }
-        return copy;
-    }
-
-    private static boolean isRelated(Class<?> type, Object other) {
-        if (type == null || isOfJdk(type)) {
+    private static boolean agrees(Object expected, Object actual) {
+        try {
+            return expected == actual || expected != null && actual != null && compare(expected, actual);
+        } catch (RuntimeException | ReflectiveOperationException unreadable) {
             return false;
         }
-        boolean isRelated = type.isInstance(other) || isRelated(type.getSuperclass(), other);
-        for (Class<?> each : isRelated ? new Class<?>[0] : type.getInterfaces()) {
-            isRelated |= isRelated(each, other);
+    }
+
+    private static boolean compare(Object expected, Object actual) throws ReflectiveOperationException {
+        if (!hasParts(expected) || Guard.isOfProgram(expected.getClass())) {
+            return expected.equals(actual);
+        } else if (expected instanceof List<?> all) {
+            Iterator<?> given = ((List<?>) actual).iterator();
+            for (Object each : all) {
+                if (!given.hasNext() || !agrees(each, given.next())) {
+                    return false;
+                }
+            }
+            return !given.hasNext();
+        } else if (expected instanceof Set<?> all) {
+            Comparator<?> order = all instanceof SortedSet<?> sorted ? orNatural(sorted.comparator()) : null;
+            return actual instanceof Set && hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
+        } else if (expected instanceof Map<?, ?> all) {
+            Comparator<?> order = all instanceof SortedMap<?, ?> sorted ? orNatural(sorted.comparator()) : null;
+            return actual instanceof Map && hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
+        } else if (expected instanceof Optional<?> one) {
+            return agrees(one.orElse(null), ((Optional<?>) actual).orElse(null));
         }
-        return isRelated;
+        for (Field field : expected instanceof Record ? expected.getClass().getDeclaredFields() : new Field[0]) {
+            boolean isPart = !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible() && hasParts(field.get(expected));
+            if (isPart && !agrees(field.get(expected), field.get(actual))) {
+                return false;
+            }
+        }
+        return expected.equals(actual);
     }
 
-    private static boolean isAskedByTests() {
-        // The first three frames are this method, `claim` and `equals`.
-        return Guard.WALKER.walk(all -> all.skip(3).map(StackFrame::getDeclaringClass).filter(type -> !isOfJdk(type)).findFirst())
-                .filter(caller -> caller.getNestHost() == GuardedEquals.class || !Guard.isOfProgram(caller))
-                .isPresent();
+    private static Comparator<?> orNatural(Comparator<?> order) {
+        return order == null ? Comparator.naturalOrder() : order;
     }
 
-    private static boolean isOfJdk(Class<?> type) {
-        return type.getName().startsWith("java.");
+    /** Returns the entries of a set or map, up to the first surplus one: a wrong program's iterator may never end. */
+    private static List<Entry> read(Object value, int size) {
+        List<Entry> entries = new ArrayList<>();
+        Iterator<?> rest = (value instanceof Map<?, ?> map ? map.entrySet() : (Set<?>) value).iterator();
+        while (entries.size() <= size && rest.hasNext()) {
+            Object next = rest.next();
+            entries.add(value instanceof Map && next instanceof Map.Entry<?, ?> pair
+                    ? new Entry(pair.getKey(), pair.getValue())
+                    : new Entry(next, null));
+        }
+        return entries;
+    }
+
+    private static boolean hasSameEntries(List<Entry> expected, List<Entry> actual, Comparator<?> order) {
+        Map<Integer, List<Entry>> byHash = new HashMap<>();
+        for (Entry each : actual) {
+            byHash.computeIfAbsent(Objects.hashCode(each.key), hash -> new ArrayList<>()).add(each);
+        }
+        for (Entry each : expected) {
+            // Students' classes may lack `hashCode`.
+            if (!has(byHash.getOrDefault(Objects.hashCode(each.key), List.of()), each, order) && !has(actual, each, order)) {
+                return false;
+            }
+        }
+        return expected.size() == actual.size();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static boolean has(List<Entry> entries, Entry wanted, Comparator<?> order) {
+        for (Entry each : entries) {
+            if (agrees(wanted.key, each.key) || order != null && ((Comparator<Object>) order).compare(wanted.key, each.key) == 0) {
+                return agrees(wanted.value, each.value);
+            }
+        }
+        return false;
     }
 }

@@ -455,7 +455,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             Throwable stubError = checkStubs(at);
             Throwable change = at.getParentId().isPresent() ? protection.findViolation() : null;
             changed |= change != null;
-            change = change == null && at.getParentId().isPresent() ? protection.findGuardedUses() : change;
+            boolean hasPassed = reported.getStatus() == TestExecutionResult.Status.SUCCESSFUL;
+            change = change == null && at.getParentId().isPresent() ? protection.findGuardedUses(hasPassed) : change;
             TestExecutionResult result = change == null ? reported : TestExecutionResult.failed(change);
             Result test = find(at);
             if (test == null) {

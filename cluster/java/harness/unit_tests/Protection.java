@@ -34,8 +34,8 @@ final class Protection {
     /** Null unless the tests are protected. The JVM clears all soft references before it runs out of heap. */
     private SoftReference<Object> heapCanary;
 
-    /** {@code Guard.listUses}; null unless the node has added guards. */
-    private Method guardedUses;
+    /** {@code Guard.listUses} and {@code GuardedEquals.takePlace}; null unless the node has added guards. */
+    private Method guardedUses, deniedEquality;
 
     /** Whether the tests are protected. */
     boolean isSealed;
@@ -89,14 +89,23 @@ final class Protection {
             Consumer<Object> receiver = value -> secrets.receive(value);  // called only if there are secret files
             guard.getMethod("start", Collection.class, Consumer.class).invoke(null, classes, receiver);
             guardedUses = guard.getMethod("listUses");
+            deniedEquality = guard.getClassLoader().loadClass("javacluster.stubs.GuardedEquals").getMethod("takePlace");
         }
     }
 
-    /** Returns the failure for the uses of guarded members, or null. Their effects may last, so each later test fails too. */
-    Error findGuardedUses() {
+    /**
+     * Returns the failure for the uses of guarded members, or null. Their effects may last, so each later test fails too.
+     * A false claim of equality counts only in a test that has passed: elsewhere it is an ordinary mistake.
+     */
+    Error findGuardedUses(boolean hasPassed) {
         try {
+            String place = deniedEquality == null ? null : (String) deniedEquality.invoke(null);
             String uses = guardedUses == null ? "" : (String) guardedUses.invoke(null);
             String start = "not allowed: the submission has called or changed what belongs to the tests: ";
+            if (uses.isEmpty() && hasPassed && place != null) {
+                start = "not allowed: a result passes as equal, although the expected value denies it: ";
+                uses = "java.lang.Object.equals (".concat(place).concat(")");
+            }
             return uses.isEmpty() ? null : new AssertionError(start.concat(uses));
         } catch (ReflectiveOperationException failure) {
             return new AssertionError("the tests' static fields can't be checked", failure);
