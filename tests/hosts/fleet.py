@@ -63,6 +63,10 @@ class Load:
 eventually = partial(waiting.eventually, pause_s=PAUSE_S)
 
 
+def read_owner_token() -> str:
+    return Path(INVENTORY, "secrets/owner.token").read_text().strip()
+
+
 def ansible(
     tool: str,
     *arguments: str,

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from tests.hosts import promised_times
-from tests.hosts.fleet import Fleet, eventually
+from tests.hosts.fleet import Fleet, eventually, read_owner_token
 from tests.hosts.replicated import (
     ISOLATE,
     Clients,
@@ -98,7 +98,8 @@ def test_power_loss_of_the_primary_during_an_exam_fails_no_request(fleet: Fleet)
         with fleet.powered_off(primary):
             wait_for_progress()
 
-    jobs = asyncio.run(survive(gateways, power_off, students=500, job_clients=32, period_s=5, label=label))
+    load = {"students": 500, "job_clients": 32, "period_s": 5}
+    jobs = asyncio.run(survive(gateways, power_off, **load, label=label, token=read_owner_token()))
     wait_until_whole(fleet)
     assert find_primary(fleet) != primary
     assert sorted(query(fleet, f"SELECT id FROM jobs WHERE label = '{label}'")) == sorted(jobs)

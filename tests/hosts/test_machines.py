@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import re
 import socket
-from pathlib import Path
 
 import pytest
 
-from tests.hosts.fleet import INVENTORY, ROOT, Fleet, eventually
+from tests.hosts.fleet import INVENTORY, ROOT, Fleet, eventually, read_owner_token
 
 STRANGER_S = 3.0
 
@@ -75,7 +74,7 @@ def test_secrets_are_for_the_service_alone(fleet: Fleet, machine: str) -> None:
 
 
 def test_each_gateway_takes_the_owners_token_of_the_controller(fleet: Fleet) -> None:
-    token = Path(INVENTORY, "secrets/owner.token").read_text().strip()
+    token = read_owner_token()
     for gateway in fleet.group("gateways"):
         assert fleet.request(gateway, 8888, "GET", "/v1/exercises").status == 401
         assert fleet.request(gateway, 8888, "GET", "/v1/exercises", token=token).status == 200

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from cluster.client import Retry
-from tests.hosts.fleet import HELLO, INVENTORY, Fleet, ansible, eventually
+from tests.hosts.fleet import HELLO, Fleet, ansible, eventually, read_owner_token
 from tests.hosts.operations import INSTALL, STATE, MaintainedFleet
 from tests.hosts.rolls import changes
 from tests.releases.classroom import Classroom
@@ -135,7 +135,7 @@ def test_a_store_moves_to_postgresql_and_is_backed_up_and_restored_there(
     fleet: Fleet, database: str, tmp_path: Path
 ) -> None:
     gateway = fleet.group("gateways")[0]
-    token = Path(INVENTORY, "secrets/owner.token").read_text().strip()
+    token = read_owner_token()
     classroom = Classroom(f"http://{fleet.address(gateway)}:8888", tmp_path / "moved", ("flat",), token)
     job = store_job(fleet, "moved")
 

@@ -16,13 +16,12 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from http import HTTPStatus
-from pathlib import Path
 from typing import Any
 
 import attrs
 
 from cluster.client import Client, Rejected
-from tests.hosts.fleet import HELLO, INVENTORY, eventually
+from tests.hosts.fleet import HELLO, eventually, read_owner_token
 
 PORT = 8888
 REQUEST_S = 10.0
@@ -50,7 +49,7 @@ class Address:
         try:
             Client(url).exercises.list()
         except Rejected:
-            return Client(url, token=Path(INVENTORY, "secrets/owner.token").read_text().strip())
+            return Client(url, token=read_owner_token())
         return Client(url)
 
     def send(self, path: str, body: object = None, *, credential: str = "", key: str = "") -> Any:

@@ -80,9 +80,9 @@ def find_token(address):
     return find_owner_token("http://{}:{}".format(*address))
 
 
-async def open_exam(address, students):
+async def open_exam(address, students, token=""):
     """Publish an exercise; return its id, and the credentials of its students."""
-    token = find_token(address)
+    token = token or find_token(address)
     publication = describe_publication(f"exam-{uuid.uuid4().hex[:8]}")
     exercise = await call(address, "/v1/exercises", publication, token)
     people = [{"id": f"s{number}"} for number in range(students)]
@@ -130,12 +130,12 @@ class Student:
             assert (await self.client.call(DRAFT))["draft"]["revision"] == f"r{self.drafts}"
 
 
-async def survive(addresses, fault, *, students, job_clients, period_s, label):
+async def survive(addresses, fault, *, students, job_clients, period_s, label, token=""):
     """Call `fault` in a thread under load, and check all that was acknowledged; return the jobs' ids.
 
     `fault` gets a function that waits until each client has had a further request acknowledged.
     """
-    _exercise, credentials = await open_exam(addresses[0], students + len(addresses))
+    _exercise, credentials = await open_exam(addresses[0], students + len(addresses), token)
     everyone = [
         Student(addresses[number % len(addresses)], credential, period_s)
         for number, credential in enumerate(credentials)
