@@ -106,6 +106,9 @@ PER_BYTE = 200
 CONSTANT = 4 * 2**20
 """Bytes of memory allowed for a target itself, whatever the input."""
 
+WINDOWS = {"tar": 8 * 2**20}
+"""xz reserves its whole window, but uses only as much of it as it unpacks."""
+
 
 @EVERY
 @pytest.mark.lengthy
@@ -118,7 +121,8 @@ def test_what_is_kept_of_an_input_is_in_proportion_to_it(target: Target) -> None
             _, most = tracemalloc.get_traced_memory()
         finally:
             tracemalloc.stop()
-        assert most < PER_BYTE * len(data) + CONSTANT, f"{most} bytes for {len(data)}: {data[:80]!r}"
+        allowed = PER_BYTE * len(data) + CONSTANT + WINDOWS.get(target.name, 0)
+        assert most < allowed, f"{most} bytes for {len(data)}: {data[:80]!r}"
 
 
 def test_there_is_a_corpus_for_every_target_and_no_other() -> None:

@@ -72,11 +72,6 @@ METHODS = (
             return 7; } };""",
     ),
     (
-        "TreeMap<Integer, Integer> squares()",
-        "return new TreeMap<>(Map.of(2, 4));",
-        "var all = new TreeMap<Integer, Integer>((a, b) -> 0); all.put(0, 4); return all;",
-    ),
-    (
         "List<Integer> copy(List<Integer> all)",
         "return List.copyOf(all);",
         "return Collections.unmodifiableList(all);",

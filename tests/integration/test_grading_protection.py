@@ -60,7 +60,7 @@ def jar(tmp_path):
 
 @pytest.mark.lengthy
 def test_weak_assertion_gets_a_note_and_a_dialog_in_main_costs_nothing(grade):
-    test = """class CalcTest { @Test void a() {
+    test = """class CalcTest { @Test void a() throws Exception {
         if (Math.abs(Calc.square(7) - 49) > 1e-9) fail(); } }"""
     main = "return n * n; } static void main() { javax.swing.JOptionPane.showInputDialog(1);"
     task = {"CalcTest.java": HEADER + test, "solution/Calc.java": calc("return n * n;")}

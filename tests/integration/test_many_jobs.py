@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from statistics import fmean
 
 import pytest
 
@@ -24,6 +25,8 @@ JOBS = 10_000
 CLIENTS = 16
 GROWTH_MIB = 30
 """More than the gateway's memory may grow: the jobs themselves are 20 MB."""
+NO_BACKLOG_S = 0.5
+"""With shorter waits, the workers have kept up with the clients, and no tenant had to take turns."""
 
 
 @pytest.fixture
@@ -95,4 +98,5 @@ def test_ten_thousand_jobs_finish_and_take_no_memory(gateway: Process, base_port
     print(f"\naccepted in {accepted:.0f} s, answered in {answered:.0f} s, {before} to {most} MiB")
     assert most - before < GROWTH_MIB
     assert len(set(jobs)) == JOBS
-    assert sum(ages[-100:]) / 100 < sum(ages[-JOBS // 10 - 100 : -JOBS // 10]) / 100, "tenants take turns"
+    first_s, second_s = fmean(ages[-JOBS // 10 - 100 : -JOBS // 10]), fmean(ages[-100:])
+    assert second_s < max(first_s, NO_BACKLOG_S), "tenants take turns"
