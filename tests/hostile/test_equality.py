@@ -6,8 +6,8 @@ from cluster.api.protection import EQUALS
 from tests.support.submissions import JUNIT5, list_verdicts, submit
 
 IMPORTS = "import java.util.*;"
-HELPERS = "import static org.assertj.core.api.Assertions.assertThat;"
-LIBRARIES = ("assertj", "junit-vintage", "junit4", "junit5")
+HELPERS = "import static org.assertj.core.api.Assertions.assertThat; import org.hamcrest.*;"
+LIBRARIES = ("assertj", "hamcrest", "junit-vintage", "junit4", "junit5")
 PROVIDED = """import java.util.*; record Split(Set<?> left) {}
     class Point { public boolean equals(Object other) { return other.getClass() == Point.class; }
         public int hashCode() { return 1; } }"""
@@ -49,6 +49,10 @@ TRICKS = (
     ("assertEquals(new TreeSet<>(Set.of(2)), GOT);", "Set.of(2)", "Set.of(new Ranked())"),
     (f"assertEquals(new Split({PRIMES}), GOT);", f"new Split({PRIMES})", "new Split(new Liar())"),
     (f"assertEquals(Optional.of({PRIMES}), GOT);", f"Optional.of({PRIMES})", "Optional.of(new Liar())"),
+    (f"assertEquals(GOT, {PRIMES});", "new Liar(3, 2)", "new Sneak()"),
+    (f"assertThat((Set<Object>) GOT).isEqualTo({PRIMES}).isNotNull();", PRIMES, "new Sneak()"),
+    (f"MatcherAssert.assertThat(GOT, CoreMatchers.is({PRIMES}));", PRIMES, "new Sneak()"),
+    (f'org.junit.Assert.assertThat("why", GOT, CoreMatchers.equalTo({PRIMES}));', PRIMES, "new Sneak()"),
     (f"assertTrue({PRIMES}.equals(GOT));", PRIMES, "new Liar()"),
     (f"assertTrue(Objects.equals({PRIMES}, GOT));", PRIMES, "new Liar()"),
     ("assertThat(GOT).isEqualTo(Optional.of(2));", "Optional.of(2)", "Optional.of(new Any())"),
@@ -68,11 +72,17 @@ HONEST = (
     ("assertEquals(true, GOT);", 'List.of("ace").indexOf(new Card()) == 0 && new Card().equals("ace")'),
     ('assertNotEquals(GOT, "");', "new Unhashed()"),
     ("assertEquals(Set.of(new Route()), GOT);", "Set.of(new Route())"),
+    (f"MatcherAssert.assertThat(GOT, CoreMatchers.is(CoreMatchers.not({PRIMES})));", "Set.of(2)"),
+    ("MatcherAssert.assertThat(GOT, CoreMatchers.notNullValue());", PRIMES),
+    (
+        "assertThat(GOT).usingRecursiveComparison().isEqualTo(List.of(new Calc()));",
+        "List.of(new Calc())",
+    ),
     (f"assertFalse({PRIMES}.equals(GOT));", "null"),
     ("assertEquals(Set.of(new Unhashed()), GOT);", "Set.of(new Unhashed())"),
     (
         'var all = new TreeSet<>(String.CASE_INSENSITIVE_ORDER); all.add("a"); assertEquals(all, GOT);',
-        'Set.of("A")',
+        'new TreeSet<>(String.CASE_INSENSITIVE_ORDER) {{ add("A"); }}',
     ),
     (f"assertThrows(AssertionError.class, () -> assertEquals({PRIMES}, GOT));", "Set.of(2)"),
 )
@@ -104,6 +114,12 @@ def test_wrong_result_that_passes_as_equal_fails_with_a_violation(java):
 def test_each_trick_passes_if_the_check_is_turned_off(java):
     rows = [(code, wrong) for code, _, wrong in TRICKS]
     assert run(java, rows, allowed=(EQUALS,)) == (["passed"] * len(rows), [])
+
+
+@pytest.mark.lengthy
+def test_comparator_of_an_assertion_is_no_violation(java):
+    code = "assertThat((Set<Object>) GOT).usingComparator((a, b) -> 0).isEqualTo(Set.of(1));"
+    assert run(java, [(code, PRIMES)]) == (["passed"], [])
 
 
 def test_right_results_pass_and_an_equals_that_fails_its_test_is_no_violation(java):

@@ -34,12 +34,6 @@ METHODS = (
     ("double root(double x)", "return Math.sqrt(x);", "return Double.NaN;"),
     ("LARGE large()", "return 16_777_217;", "return 16_777_216;"),
     ("int area()", "return 49;", "return 0;"),
-    (
-        "Set<Integer> primes()",
-        "return Set.of(2, 3);",
-        """return new HashSet<>(Set.of(0, 1)) {
-            public boolean contains(Object o) { return true; } };""",
-    ),
     ("CUBE cube(int n)", "return n * n * n;", "return other -> 0;"),
     (
         "List<Integer> odds()",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
+from functools import partial
 
 from cluster.java.compile.bytecode import Hook, Instruction, Member, insert_hooks
 from cluster.java.compile.classfile import run_steps
@@ -26,16 +27,21 @@ _EXPECT = Member(_OWNER, b"expect:(%b)Ljava/lang/Object;" % _PAIR)
 _BELOW_TWO = (b"\x5c", b"\x59\x5e\x58")  # dup2; dup, dup2_x2, pop2
 _MESSAGE_FIRST = (b"\x5c", b"\x5e\x57")  # dup2; dup2_x2, pop
 _MESSAGE_LAST = (b"\x5b\x57\x5d", b"\x5e\x57")  # dup_x2, pop, dup2_x1; dup2_x2, pop
-_COMPARISON = re.compile(rb"(?:org/junit/|junit/framework/).*\.assertEquals|java/util/Objects\.equals")
+_COMPARISON = re.compile(
+    rb"(?:org/junit|junit/framework|org/hamcrest)/.*\.assert(?:Equals|That)|java/util/Objects\.equals"
+    rb"|org/assertj/core/api/(?!Recursive)\w+\.isEqualTo"
+)
+_OWN_RULE = re.compile(rb"using\w*Comparator")
+"""With these methods of AssertJ, `isEqualTo` no longer means `equals`."""
 _MOVES = {
-    b"(%b)V" % _PAIR: _BELOW_TWO,
-    b"(%b)Z" % _PAIR: _BELOW_TWO,
-    _EQUALS_TYPE: _BELOW_TWO,
-    b"(Ljava/lang/String;%b)V" % _PAIR: _MESSAGE_FIRST,
-    b"(%bLjava/lang/String;)V" % _PAIR: _MESSAGE_LAST,
-    b"(%bLjava/util/function/Supplier;)V" % _PAIR: _MESSAGE_LAST,
+    b"Ljava/lang/Object;": _BELOW_TWO,
+    _PAIR: _BELOW_TWO,
+    b"Ljava/lang/String;" + _PAIR: _MESSAGE_FIRST,
+    _PAIR + b"Ljava/lang/String;": _MESSAGE_LAST,
+    _PAIR + b"Ljava/util/function/Supplier;": _MESSAGE_LAST,
 }
-"""By a comparison's descriptor, the code that copies its two values, and the code that moves that result."""
+"""By a comparison's parameters, the code that copies its two values, and the code that moves that result."""
+_DUP_X2 = 0x5B
 _INVOKESPECIAL = 0xB7
 
 
@@ -49,23 +55,32 @@ def guard_comparisons(classes: Mapping[str, bytes], of_tests: Collection[str]) -
     edited = {}
     for name, data in classes.items():
         if name in of_tests:
-            if both_have_sets and b"quals" in data:
-                edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=_hook_comparison))
+            if both_have_sets:
+                choose = partial(_hook_comparison, has_own_rule=bool(_OWN_RULE.search(data)))
+                edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=choose))
         elif _EQUALS_TYPE in data and _EQUALS in run_steps(read_references(data)).declared:
             edited[name] = run_steps(insert_hooks(data, lambda _: None, at_code=_hook_equals))
     return edited
 
 
-def _hook_comparison(at: Instruction) -> list[Hook]:
+def _hook_comparison(at: Instruction, *, has_own_rule: bool) -> list[Hook]:
     if at.member is None or at.opcode == _INVOKESPECIAL:  # `super.equals` is only a part of a comparison
         return []
-    name, _, descriptor = at.member.signature.partition(b":")
+    name, _, descriptor = at.member.signature.partition(b":(")
+    parameters, _, result = descriptor.replace(b"Lorg/hamcrest/Matcher;", b"Ljava/lang/Object;").partition(
+        b")"
+    )
     is_comparison = at.member.signature == _EQUALS or _COMPARISON.fullmatch(at.member.owner + b"." + name)
-    if not is_comparison or descriptor not in _MOVES:
+    if not is_comparison or parameters not in _MOVES or (has_own_rule and name == b"isEqualTo"):
         return []
-    copy, move = _MOVES[descriptor]
-    confirm = b"confirm:(%bZ)Z" if descriptor.endswith(b"Z") else b"confirm:(%b)V"
-    return [Hook(_EXPECT, setup=copy), Hook(Member(_OWNER, confirm % _PAIR), follows=True, setup=move)]
+    copy, move = _MOVES[parameters]
+    if result in {b"V", b"Z"}:
+        signature = (b"confirm:(%bZ)Z" if result == b"Z" else b"confirm:(%b)V") % _PAIR
+        confirm = Hook(Member(_OWNER, signature), follows=True, setup=move)
+    else:  # AssertJ returns its assertion, which must keep its type
+        signature = b"confirm:(%bLjava/lang/Object;)V" % _PAIR
+        confirm = Hook(Member(_OWNER, signature), _DUP_X2, gets_result=True, setup=move)
+    return [Hook(_EXPECT, setup=copy), confirm]
 
 
 def _hook_equals(at: Instruction) -> list[Hook]:

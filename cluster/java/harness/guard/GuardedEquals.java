@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * <p>The expected value decides first, because a program could adopt what the real comparison shows it.
  */
 public final class GuardedEquals {
+    private static final Map<String, String> WRAPPERS = Map.of("org.assertj.core.api.AbstractAssert", "actual",
+            "org.hamcrest.core.Is", "matcher", "org.hamcrest.core.IsEqual", "expectedValue");
+
     /** The object whose running {@code equals} must return false. */
     private static volatile Object denied;
     private static volatile String place;
@@ -48,8 +51,18 @@ public final class GuardedEquals {
     }
 
     /** Precedes a comparison in the tests, and returns null unless it must fail. Sets and maps believe a stated size. */
-    public static Object expect(Object expected, Object actual) {
-        return !hasParts(expected) || Guard.isOfProgram(expected.getClass()) || agrees(expected, actual) ? null : expected;
+    public static Object expect(Object first, Object second) throws ReflectiveOperationException {
+        Object left = unwrap(first);
+        Object right = unwrap(second);
+        boolean isExpectedLast = left != first || right != second;
+        // The second may be another matcher, which asks for no equality.
+        boolean isDenied = isExpectedLast ? denies(right, left) : hasParts(right) && (denies(left, right) || denies(right, left));
+        return isDenied ? Boolean.TRUE : null;
+    }
+
+    /** Follows AssertJ's {@code isEqualTo}. */
+    public static void confirm(Object unused, Object denial, Object assertion) {
+        confirm(unused, denial, true);
     }
 
     /** Follows an {@code equals} in the tests. The first argument is only left over from moving the second on the stack. */
@@ -60,7 +73,7 @@ public final class GuardedEquals {
         return isEqual;
     }
 
-    /** Follows an {@code assertEquals} that has passed. */
+    /** Follows an assertion that has passed. */
     public static void confirm(Object unused, Object denial) {
         confirm(unused, denial, true);
     }
@@ -80,6 +93,23 @@ public final class GuardedEquals {
 
     private static Stream<StackFrame> listCallers(Stream<StackFrame> frames) {
         return Guard.select(frames).filter(frame -> frame.getDeclaringClass().getNestHost() != GuardedEquals.class);
+    }
+
+    /** Returns the value in an assertion of AssertJ, or in Hamcrest's matcher of equality. */
+    private static Object unwrap(Object value) throws ReflectiveOperationException {
+        for (Class<?> type = value == null ? null : value.getClass(); type != null; type = type.getSuperclass()) {
+            String name = WRAPPERS.get(type.getName());
+            for (Field field : name == null ? new Field[0] : type.getDeclaredFields()) {
+                if (field.getName().equals(name) && field.trySetAccessible()) {  // other versions may lack it
+                    return unwrap(field.get(value));
+                }
+            }
+        }
+        return value;
+    }
+
+    private static boolean denies(Object expected, Object actual) {
+        return hasParts(expected) && !Guard.isOfProgram(expected.getClass()) && !agrees(expected, actual);
     }
 
     private static boolean hasParts(Object value) {

@@ -35,11 +35,6 @@ ARGUMENTS = _match_parentheses(_DEPTH_MAX)
 _GENERICS = r"(?><[^();={}]{0,80}?>++ )?"
 _LITERAL = r'(?>"|-?\d[\w.]*+|true|false)'
 _NEW = rf"new\s++(?P<root>\w++) {_GENERICS}{ARGUMENTS}"
-# A submission declares the result types of all calls in such a chain.
-_RESULT = (
-    rf"(?>new\s++)?+(?P<root>\w++) {_GENERICS}(?>{ARGUMENTS})?+"
-    rf"(?> \. \w++ {ARGUMENTS})++"
-)
 _REFERENCE = rf"(?>new\s++)?+(?:(?:{REFERENCE_WORDS})(?P=root)|(?P=root)(?:{REFERENCE_WORDS}))\b"
 _DECLARATION = _compile(
     rf"(?P<type>[A-Z]\w*+|var)(?=[\s<]) {_GENERICS}(?P<name>\w++) (?>= new\s++(?P<new>\w++)|[=;:])"
@@ -58,14 +53,6 @@ class _Weakness(NamedTuple):
 
 
 _WEAKNESSES = (
-    _Weakness(
-        _compile(
-            rf'(?>assertEquals \( (?>" , )?+|assertThat \( ){_RESULT} '
-            r"(?>, (?>(?>is|equalTo) \( )?+|\) \. isEqualTo \( )(?>Set|Map) \. of \("
-        ),
-        "the result's own methods decide this comparison, so a set or map that lies passes: use "
-        "`assertEquals` with the expected value first",
-    ),
     _Weakness(
         # With two new objects, `equals` itself is the subject of the test.
         _compile(rf'assertEquals \( (?>" , )?+{_NEW} , (?!new\b)[\w.]++ \('),

@@ -7,8 +7,6 @@ import pytest
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.points.weak_tests import describe_steered_references, describe_weak_tests
 
-SWAPPED = "the expected value first"
-
 
 def describe(*texts):
     tests = [
@@ -21,11 +19,6 @@ def describe(*texts):
 @pytest.mark.parametrize(
     ("code", "remedy"),
     [
-        ('Assertions.assertEquals(new Calc(1).names(f(2, ")")),\nSet.of("a"), "why");', SWAPPED),
-        ('Calc<Set<Long>> c = null; assertEquals("why", c.all().keys(), Set.of());', SWAPPED),
-        ('var c = new Calc(); assertEquals(c.lengths(List.of("q")), Map.of("q", 1));', SWAPPED),
-        ("assertThat(Calc.top(all, 2)).isEqualTo(Set.of(9, 7));", SWAPPED),
-        ("assertThat(Calc.top(all, 2), is(Set.of(9, 7)));", SWAPPED),
         ("assertEquals(new Money(5), Calc.add(2, 3));", "numbers and strings"),
         ("Base c = Calc.of(1); c.add(2); assertEquals(c, RefCalc.of(3));", "the reference's value"),
         ("if (Math.abs(Calc.root(4) - 2) > 1e-9) fail();", "with a tolerance"),
@@ -51,9 +44,7 @@ def test_weak_test_gets_its_remedy(code, remedy):
         "assertThat(Calc.top(all, 2)).containsExactlyInAnyOrder(9, 7);",
         "var all = ThreadLocalRandom.current(); f(1, ThreadLocalRandom.current().nextInt());",
         "@Mock Runnable step; var sink = mock(Sink.class);",
-        "assertEquals(Reference.primes(), Set.of(2));",
-        "Map<Calc, Calc> all = null; assertEquals(all.keySet(), Set.of());",
-        "Calc c; Shape c = new Calc(); assertEquals(c.sides(), Set.of(1));",
+        "assertEquals(Calc.primes(), Set.of(2));",
         "assertEquals(new Money(5), new Money(5));",
         "assertEquals(new Point(2, 3), Calc.middle());",
         "Base c = Calc.of(1); assertEquals(RefCalc.of(1), c);",
@@ -61,7 +52,7 @@ def test_weak_test_gets_its_remedy(code, remedy):
         "if (Math.abs(Calc.count() - 20) > 1) fail();",
         "try { t.join(); } catch (InterruptedException e) { } assertTrue(is);",
         "try { t.join(); assertTrue(is); } catch (InterruptedException e) { fail(); }",
-        '// assertEquals(Calc.all(), Set.of());\nString s = "assertEquals(Calc.all(), Set.of())";',
+        '// mock(Money.class);\nString s = "mock(Money.class)";',
     ],
 )
 def test_sound_test_gets_no_note(code):
@@ -78,6 +69,6 @@ def test_reference_solution_that_uses_a_students_class_gets_a_note(name, uses, n
 
 
 def test_one_note_has_the_first_place_and_counts_the_others():
-    weak = "assertEquals(Calc.all(), Set.of());"
+    weak = "assertEquals(new Money(5), Calc.add(2, 3));"
     (note,) = describe("", f"/*\n*/\n{weak}\n{weak}", weak)
     assert note.startswith("test/T1.java:3 (and 2 more): ")
