@@ -26,7 +26,14 @@ _CHECKSTYLE_JAR = "/usr/share/java/checkstyle.jar"
 _HARNESS = Path("cluster/java/harness")
 _TOOLKIT = _HARNESS / "windows"
 _TOOLKIT_EXPORTS = ("-XDignore.symbol.file", *(f"--add-exports={name}=ALL-UNNAMED" for name in EXPORTS))
-_FOLDERS = (_HARNESS / "unit_tests", _HARNESS / "trace", _HARNESS / "dialogs", _HARNESS / "sound", _TOOLKIT)
+_FOLDERS = (
+    _HARNESS / "guard",
+    _HARNESS / "unit_tests",
+    _HARNESS / "trace",
+    _HARNESS / "dialogs",
+    _HARNESS / "sound",
+    _TOOLKIT,
+)
 _CORPUS = Path("tests/fuzz/corpus")
 _XLINT = ("-Xlint:all", "-Xmaxwarns", "100000")
 _COMPILE_S = 600

@@ -145,8 +145,8 @@ public final class GuardedEquals {
             return agrees(one.orElse(null), ((Optional<?>) actual).orElse(null));
         }
         for (Field field : expected instanceof Record ? expected.getClass().getDeclaredFields() : new Field[0]) {
-            boolean isPart = !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible() && hasParts(field.get(expected));
-            if (isPart && !agrees(field.get(expected), field.get(actual))) {
+            boolean isPart = !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible();
+            if (isPart && hasParts(field.get(expected)) && !agrees(field.get(expected), field.get(actual))) {
                 return false;
             }
         }
@@ -187,7 +187,8 @@ public final class GuardedEquals {
     @SuppressWarnings("unchecked")
     private static boolean has(List<Entry> entries, Entry wanted, Comparator<?> order) {
         for (Entry each : entries) {
-            if (agrees(wanted.key, each.key) || order != null && ((Comparator<Object>) order).compare(wanted.key, each.key) == 0) {
+            if (agrees(wanted.key, each.key)
+                    || order != null && ((Comparator<Object>) order).compare(wanted.key, each.key) == 0) {
                 return agrees(wanted.value, each.value);
             }
         }
