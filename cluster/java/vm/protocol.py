@@ -571,7 +571,7 @@ class RecordReader:
 
     def __init__(self, payload_max: int) -> None:
         self._data = bytearray()
-        self._length_max = payload_max
+        self._payload_max = payload_max
         self._allowed_kinds = _IDLE_KINDS
         self._outcome_nonce = b""
         self._exit_nonce = b""
@@ -594,7 +594,7 @@ class RecordReader:
             self._allowed_kinds |= _UNIT_TEST_KINDS
         if reads:
             self._allowed_kinds |= {RecordKind.READ}
-        self._length_max = payload_max + NONCE_BYTES
+        self._payload_max = payload_max
 
     def allow_steps(self) -> None:
         """After `allow`, also expect the records of the tracer, which have no nonce."""
@@ -617,7 +617,7 @@ class RecordReader:
             length = int.from_bytes(self._data[1:_HEADER_BYTES], "big")
             nonce = self._get_nonce(kind)
             received_nonce = self._data[_HEADER_BYTES : _HEADER_BYTES + len(nonce)]
-            has_valid_length = len(nonce) <= length <= self._length_max
+            has_valid_length = 0 <= length - len(nonce) <= self._payload_max
             if not has_valid_length or not nonce.startswith(received_nonce):
                 self._reject_stream()
                 return

@@ -103,6 +103,14 @@ def reader() -> RecordReader:
     return ready
 
 
+@pytest.mark.parametrize(("size", "is_rejected"), [(100, False), (101, True)])
+def test_a_record_without_a_nonce_has_the_same_limit(size: int, is_rejected: bool) -> None:
+    subject = reader()
+    subject.allow_steps()
+    list(subject.feed(b"S" + packed(bytes(size))))
+    assert subject.broken == is_rejected
+
+
 @given(st.integers(1, 30))
 def test_records_come_whole_however_the_stream_is_cut(step: int) -> None:
     stream = record(b"V", b"value") + record(b"E", b"")
