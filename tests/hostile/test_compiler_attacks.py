@@ -111,7 +111,7 @@ def test_a_compiler_that_large_sources_left_large_is_replaced(java: JavaDriver) 
     number = 0
     while after is None or after["recycles"] == before["recycles"]:
         assert time.monotonic() < deadline, after
-        if number < 4:
+        if number < 12:  # the collector decides which of them makes the heap grow
             number += 1
             outcome = java.outcome(program(_large(number), compile_s=30.0))
             assert "nothing to start" in outcome.message
