@@ -117,6 +117,12 @@ def test_each_trick_passes_if_the_check_is_turned_off(java):
 
 
 @pytest.mark.lengthy
+def test_check_of_large_sets_fits_into_the_heap(java):
+    numbers = "new HashSet<>(java.util.stream.IntStream.range(0, 1_000_000).boxed().toList())"
+    assert run(java, [(f"assertEquals({numbers}, GOT);", numbers)]) == (["passed"], [])
+
+
+@pytest.mark.lengthy
 def test_comparator_of_an_assertion_is_no_violation(java):
     code = "assertThat((Set<Object>) GOT).usingComparator((a, b) -> 0).isEqualTo(Set.of(1));"
     assert run(java, [(code, PRIMES)]) == (["passed"], [])

@@ -67,9 +67,8 @@ def _hook_comparison(at: Instruction, *, has_own_rule: bool) -> list[Hook]:
     if at.member is None or at.opcode == _INVOKESPECIAL:  # `super.equals` is only a part of a comparison
         return []
     name, _, descriptor = at.member.signature.partition(b":(")
-    parameters, _, result = descriptor.replace(b"Lorg/hamcrest/Matcher;", b"Ljava/lang/Object;").partition(
-        b")"
-    )
+    descriptor = descriptor.replace(b"Lorg/hamcrest/Matcher;", b"Ljava/lang/Object;")
+    parameters, _, result = descriptor.partition(b")")
     is_comparison = at.member.signature == _EQUALS or _COMPARISON.fullmatch(at.member.owner + b"." + name)
     if not is_comparison or parameters not in _MOVES or (has_own_rule and name == b"isEqualTo"):
         return []

@@ -113,7 +113,8 @@ public final class GuardedEquals {
     }
 
     private static boolean hasParts(Object value) {
-        return value instanceof Collection || value instanceof Map || value instanceof Optional || value instanceof Record;
+        return value instanceof Collection || value instanceof Map || value instanceof Map.Entry || value instanceof Optional
+                || value instanceof Record;
     }
 
     private static boolean agrees(Object expected, Object actual) {
@@ -128,19 +129,17 @@ public final class GuardedEquals {
         if (!hasParts(expected) || Guard.isOfProgram(expected.getClass())) {
             return expected.equals(actual);
         } else if (expected instanceof List<?> all) {
-            Iterator<?> given = ((List<?>) actual).iterator();
-            for (Object each : all) {
-                if (!given.hasNext() || !agrees(each, given.next())) {
-                    return false;
-                }
-            }
-            return !given.hasNext();
+            return agreeInOrder(all, (List<?>) actual);
         } else if (expected instanceof Set<?> all) {
             Comparator<?> order = all instanceof SortedSet<?> sorted ? orNatural(sorted.comparator()) : null;
-            return actual instanceof Set && hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
+            return agreeInOrder(all, (Set<?>) actual) || hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
         } else if (expected instanceof Map<?, ?> all) {
             Comparator<?> order = all instanceof SortedMap<?, ?> sorted ? orNatural(sorted.comparator()) : null;
-            return actual instanceof Map && hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
+            return agreeInOrder(all.entrySet(), ((Map<?, ?>) actual).entrySet())
+                    || hasSameEntries(read(all, all.size()), read(actual, all.size()), order);
+        } else if (expected instanceof Map.Entry<?, ?> pair) {
+            Map.Entry<?, ?> given = (Map.Entry<?, ?>) actual;
+            return agrees(pair.getKey(), given.getKey()) && agrees(pair.getValue(), given.getValue());
         } else if (expected instanceof Optional<?> one) {
             return agrees(one.orElse(null), ((Optional<?>) actual).orElse(null));
         }
@@ -151,6 +150,17 @@ public final class GuardedEquals {
             }
         }
         return expected.equals(actual);
+    }
+
+    /** Equal sets and maps mostly have the same order too, and this comparison takes no memory. */
+    private static boolean agreeInOrder(Collection<?> expected, Collection<?> actual) {
+        Iterator<?> given = actual.iterator();
+        for (Object each : expected) {
+            if (!given.hasNext() || !agrees(each, given.next())) {
+                return false;
+            }
+        }
+        return !given.hasNext();
     }
 
     private static Comparator<?> orNatural(Comparator<?> order) {
@@ -173,7 +183,7 @@ public final class GuardedEquals {
     private static boolean hasSameEntries(List<Entry> expected, List<Entry> actual, Comparator<?> order) {
         Map<Integer, List<Entry>> byHash = new HashMap<>();
         for (Entry each : actual) {
-            byHash.computeIfAbsent(Objects.hashCode(each.key), hash -> new ArrayList<>()).add(each);
+            byHash.computeIfAbsent(Objects.hashCode(each.key), hash -> new ArrayList<>(1)).add(each);
         }
         for (Entry each : expected) {
             // Students' classes may lack `hashCode`.
