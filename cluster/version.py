@@ -2,8 +2,8 @@
 
 __version__ = "0.11.0"
 
-LEVEL = 11
-"""The release that this source is or will become: 11 for 0.11. Only adjacent levels share a cluster."""
+LEVEL = 12
+"""The release that this source is or will become: 12 for 0.12. Only adjacent levels share a cluster."""
 
 PROTOCOL_VERSION = 2
 """Carried by every datagram (N6) and by HELLO (W2); another version is refused."""

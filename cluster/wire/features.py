@@ -96,7 +96,6 @@ def list_needs(program: Program, *, interactive: bool = False) -> Features:
         JARS: any(upload.jar for upload in program.uploads),
         LARGE_INPUTS: has_large_input(program),
         INTERACTIVE: interactive,
-        level_need(LEVEL): program.unit_tests is not None and program.unit_tests.secret_files != (),
     }
     needs = [feature for feature in is_used if is_used[feature]]
     needs += [java_need(asked.java) for asked in all_options if asked.java]

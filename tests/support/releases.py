@@ -20,6 +20,7 @@ RELEASES = {
     "0.8.0": "782ae8ce",
     "0.9.0": "45cb68ab",
     "0.10.0": "9364d148",
+    "0.11.0": "8bc0cf54",
 }
 """Each release's commit, oldest first. Tests open the data of each, and run the programs of the last."""
 FIRST = RELEASES["0.1.0"]
