@@ -67,6 +67,8 @@ class Rules(msgspec.Struct, frozen=True):
         late_penalty: the percentage of its points that an attempt after the deadline loses.
         release: from this time on, students and platforms get sealed results and marks; null for not yet.
             It waits for the deadline and the late period unless `closed` is set, and for an extension.
+        closes: the time of `release`, present only if tests are sealed and there is no deadline. From then
+            on, no submission is accepted. It can't be set.
     """
 
     practice: bool = False
@@ -79,6 +81,7 @@ class Rules(msgspec.Struct, frozen=True):
     late_until: datetime | None = None
     late_penalty: float = 0.0
     release: datetime | None = None
+    closes: datetime | UnsetType = UNSET
 
     @property
     def end(self) -> datetime | None:
@@ -490,6 +493,7 @@ class GradedTest(msgspec.Struct, frozen=True):
 
     Attributes:
         group: its class, if it is a unit test.
+        verdict: while it is hidden, only `passed`, `failed` or `skipped`, except in a problem package.
         points, points_max: null if only its group gives points.
         location: such as `Bank.java:7`.
         title: its input or call in one line, if its name is only a number; otherwise empty.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from functools import cached_property, partial
 from http import HTTPStatus
@@ -24,6 +25,7 @@ from cluster.api.exercises import (
 from cluster.api.schemas import KEY_CHARACTERS_MAX
 from cluster.api.times import convert_unix_time
 from cluster.core.shared.quota import Quota
+from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.parsing.request_parser import key_of
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
@@ -42,11 +44,19 @@ from cluster.teaching.exercise_server.service.practice_quota import PracticeQuot
 from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound
 from cluster.teaching.exercise_server.service.queue import POLL_S
 from cluster.teaching.exercise_server.service.runner import Purpose
-from cluster.teaching.exercise_server.service.sessions import Call, Session, list_student_ids, read_callers
+from cluster.teaching.exercise_server.service.sessions import (
+    TRIAL,
+    Call,
+    Session,
+    list_student_ids,
+    read_callers,
+)
+from cluster.teaching.exercise_server.service.standings import read_cohorts
 from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS
 from cluster.teaching.exercise_server.service.submissions import Submission, accept_submissions
 from cluster.teaching.exercise_server.store import attempts, standings
 from cluster.teaching.exercise_server.store.attempts import StoredAttempt
+from cluster.teaching.scoring.published.results import Stage
 
 ATTEMPT = f"{ATTEMPTS}/<number>"
 ATTACHMENT = f"{ATTACHMENTS}/<attachment>"
@@ -178,9 +188,9 @@ class StudentRoutes(Endpoints):
                 finished = self._queue.watch(credential.student, number)
                 try:
                     disclosure, stored = await self._students.read(credential, _read_attempts, number)
-                    has_news = (
-                        until_timeout and disclosure.has_timeouts and stored.timeout_location is not None
-                    )
+                    if stored.results or stored.timeout_location is not None:
+                        disclosure = await self._add_rubric(disclosure)
+                    has_news = until_timeout and disclosure.shows_timeout(stored.timeout_location)
                     if stored.summary.status != "pending" or has_news or clock.seconds() >= end:
                         break
                     poll_s = max(POLL_S, self._waits.held / POLLS_PER_S)
@@ -196,19 +206,29 @@ class StudentRoutes(Endpoints):
             request, stored.size, lambda: disclosure.complete_attempt(*decode())
         )
 
+    async def _add_rubric(self, disclosure: Disclosure) -> Disclosure:
+        with suppress(ConfigError, Unavailable):  # a stored attempt must stay readable
+            loaded = await self._catalog.open(disclosure.session)
+            return attrs.evolve(disclosure, rubric=loaded.version.rubric)
+        return disclosure
+
     async def _practise(
         self, request: Request, credential: Credential, submitted: SubmittedFiles, size: int
     ) -> Reply:
-        session = await self._students.open_session(credential)
+        session, is_limited = await self._students.read(credential, _read_limits, None)
         if refusal := rules.explain_refusal(session.rules, (), session.now):
             raise Forbidden(refusal)
         loaded = await self._catalog.open(session)
+        is_rationed = is_limited and credential.generation != TRIAL
+        disclosure = Disclosure(session, None, loaded.version.rubric, is_rationed)
+        is_sealed = disclosure.stage is Stage.SEALED
+        purpose = Purpose.VISIBLE_PRACTICE if is_sealed else Purpose.PRACTICE
         correlation = msgspec.structs.replace(correlation_of(request), attempt=session.exercise.id)
         student = self._context.holder(request)
         options = SubmitOptions(tenant=session.exercise.tenant, student=student, correlation=correlation)
         with self._practice.hold(student, size) as on_long:
             options = attrs.evolve(options, on_long=on_long)
-            graded = await self._runner.grade(loaded, submitted, options, Purpose.PRACTICE)
+            graded = await self._runner.grade(loaded, submitted, options, purpose)
         result = graded.results.public
         attempt = Attempt(
             number=0,
@@ -216,9 +236,9 @@ class StudentRoutes(Endpoints):
             created=convert_unix_time(session.now),
             status="ungraded" if result.points is None else "graded",
             points=result.points,
-            points_max=None if graded.is_free and session.version.seal else result.points_max,
+            points_max=None if graded.is_free and is_sealed else result.points_max,
         )
-        return line_reply(Disclosure(session, None).complete_attempt(attempt, graded.results))
+        return line_reply(disclosure.complete_attempt(attempt, graded.results))
 
 
 def _read_overviews(
@@ -230,6 +250,18 @@ def _read_overviews(
         (Disclosure(session, callers.get(session.student_id)), histories[session.student_id])
         for session, _asked in calls
     ]
+
+
+def _read_limits(engine: Engine, calls: Sequence[Call[None]]) -> list[tuple[Session, bool]]:
+    """Return each session, and whether its exercise or one of the exercise's courses limits the attempts."""
+    exercises = {session.exercise.id: session.exercise for session, _asked in calls}
+    limited = {
+        exercise.id
+        for exercise in exercises.values()
+        for cohort in read_cohorts(engine.execute, exercise).values()
+        if cohort.rules.attempts is not None and not cohort.is_archived
+    }
+    return [(session, session.exercise.id in limited) for session, _asked in calls]
 
 
 def _read_waiting(request: Request) -> tuple[int, bool]:

@@ -52,9 +52,14 @@ from cluster.teaching.exercise_server.service.rules import (
     begin_own_rules,
     change_own_rules,
     change_rules,
+    date_release,
     list_overrides,
 )
-from cluster.teaching.exercise_server.service.standings import read_cohorts, resolve_version
+from cluster.teaching.exercise_server.service.standings import (
+    read_cohorts,
+    resolve_class_rules,
+    resolve_version,
+)
 from cluster.teaching.exercise_server.service.teachers import Prepared, Scope, TeacherCall, Transaction
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
 from cluster.teaching.exercise_server.store.deletions import Deletion
@@ -91,13 +96,13 @@ class Publisher(Endpoints):
             check_earlier(earlier)
             with open_change(source, find_extent(source.execute, earlier or first, asked)) as target:
                 before = _begin_change(target.engine, earlier) if earlier else None
-                record, course = store_publication(target.engine, earlier, new, asked, target.now)
+                record, course, parts = store_publication(target.engine, earlier, new, asked, target.now)
                 scope = Scope(target.engine, call, target.now, record, None)
                 exercise = describe_change(
                     scope, before, course.id if course else "", list_overrides(asked.rules)
                 )
                 warnings = (*exercise.warnings, *list_quota_warnings(target.engine, call.tenant))
-                return msgspec.structs.replace(exercise, warnings=warnings)
+                return parts.add_to(msgspec.structs.replace(exercise, warnings=warnings))
 
         def prepare(transaction: Transaction) -> Prepared[Exercise]:
             earlier = transaction.find_named(asked.name)
@@ -205,7 +210,10 @@ class TeacherRoutes(Publisher):
         """Change its rules, or close it."""
         if scope.offering:
             raise Forbidden("this link can change only the rules of its course")
-        changed = attrs.evolve(scope.exercise, rules=change_rules(scope.exercise.rules, asked))
+        rules = scope.exercise.rules
+        changed = attrs.evolve(
+            scope.exercise, rules=change_rules(rules, date_release(rules, asked, scope.now))
+        )
         with open_change(scope, Extent(changed.tenant, [scope.selection])) as scope:
             before = _begin_change(scope.engine, scope.exercise)
             exercises.set_rules(scope.engine, changed.id, changed.rules)
@@ -228,7 +236,10 @@ class TeacherRoutes(Publisher):
             raise NotFound("the course has no such exercise")
         refuse_archived(record)
         own_rules = offering.own_rules if offering else begin_own_rules(exercise.rules, scope.now)
-        own_rules = change_own_rules(exercise.rules, own_rules, asked, asked.inherit)
+        dated = asked
+        if offering and not asked.inherit:
+            dated = date_release(resolve_class_rules(exercise, offering), asked, scope.now)
+        own_rules = change_own_rules(exercise.rules, own_rules, dated, asked.inherit)
         if offering is None and not courses.can_offer(scope.engine, record, exercise.id):
             raise QuotaFull("an exercise")
         with open_change(scope, Extent(record.tenant, [Selection(exercise.id)], record.id)) as scope:

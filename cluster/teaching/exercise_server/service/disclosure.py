@@ -16,12 +16,15 @@ from cluster.teaching.exercise_server.service.rules import is_revealed
 from cluster.teaching.exercise_server.service.sessions import Session
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.store.attempts import StoredResults
-from cluster.teaching.scoring.published.results import SEALED, Stage
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.published.concealment import conceal_failures
+from cluster.teaching.scoring.published.results import PRACTICE_ONLY, SEALED, Stage
 
 SummaryT = TypeVar("SummaryT", bound=AttemptSummary)
 ViewT = TypeVar("ViewT", StudentView, OwnExercise)
 
 _LAST_TIME = datetime(9999, 1, 1, tzinfo=UTC).timestamp()
+_RELEASED = "the results were released"
 _NOTHING = AttemptResult(None, 0.0, feedback=f"{SEALED}\n")
 
 
@@ -39,23 +42,37 @@ def disclose_grade(view: ViewT, standing: Standing, now: float) -> ViewT:
     )
 
 
+def _summarize_sealed(history: Sequence[GradeChange], release: float) -> tuple[GradeChange, ...]:
+    """Replace the changes from before the release, such as markers' corrections, with their outcome."""
+    sealed = [each for each in history if each.time.timestamp() < release]
+    later = tuple(each for each in history if each.time.timestamp() >= release)
+    if not sealed or sealed[-1].points is None:
+        return later
+    time = datetime.fromtimestamp(release, UTC)
+    return (GradeChange(time, sealed[-1].points, sealed[-1].points_max, "attempt", _RELEASED), *later)
+
+
 @attrs.frozen
 class Disclosure:
     """The results that the owner of a credential may see now.
 
     Attributes:
         standing: None for practice. For a single attempt, it is needed only with a seal or with marks.
+        rubric: that of the student's version. Without it, hidden tests are assumed, and no contest.
+        is_rationed: for practice, some class has limited attempts.
     """
 
     session: Session
     standing: Standing | None
+    rubric: Rubric | None = None
+    is_rationed: bool = False
 
     @property
     def stage(self) -> Stage:
-        """Practice stays sealed: its link is public, so a student with an extension could use it."""
+        """The practice link is public, so a student with an extension or with few attempts could use it."""
         session = self.session
         if self.standing is None:
-            if session.version.seal:
+            if session.version.seal or (self.is_rationed and self._has_hidden_tests):
                 return Stage.SEALED
         elif session.now < self.standing.seal.tests:
             return Stage.SEALED if session.now <= self.standing.seal.due else Stage.DUE
@@ -69,26 +86,45 @@ class Disclosure:
         view = replace(view, attempts=tuple(map(self._summarize, standing.attempts)))
         view = disclose_grade(view, standing, self.session.now)
         if not view.sealed:
-            return replace(view, history=tuple(history))
+            changes = _summarize_sealed(history, standing.seal.grade)
+            if view.unmarked:  # such an entry has the points of a part
+                changes = tuple(each for each in changes if each.cause != "manual" or each.points is not None)
+            return replace(view, history=changes)
         time = standing.seal.grade
         return replace(view, release=datetime.fromtimestamp(time, UTC) if time < _LAST_TIME else UNSET)
 
     def complete_attempt(self, attempt: Attempt, results: StoredResults | None) -> Attempt:
         """Add the result and the marks to an attempt that has neither."""
         shown = self._summarize(attempt)
-        if not self.has_timeouts:
+        if attempt.timeout and not self.shows_timeout(attempt.timeout.location):
             shown = replace(shown, timeout=UNSET)
         if results:
-            shown = replace(shown, result=self._select(results, is_sealed=bool(shown.sealed)))
+            shown = replace(shown, result=self._redact(self._select(results, is_sealed=bool(shown.sealed))))
         standing = self.standing
         if standing and standing.seal.grade <= self.session.now and standing.grade:
             shown = replace(shown, marks=standing.find_marks(attempt.number) or UNSET)
         return shown
 
+    def shows_timeout(self, location: str | None) -> bool:
+        """Whether a pending attempt reports its timeout. One without a location may be a hidden test's."""
+        if location is None or self.session.version.seal:
+            return False
+        return bool(location) or not (self._has_hidden_tests and self._conceals_failures)
+
     @property
-    def has_timeouts(self) -> bool:
-        """Whether a pending attempt reports a timeout, which may be that of a sealed test."""
-        return not self.session.version.seal
+    def _has_hidden_tests(self) -> bool:
+        return self.rubric is None or any(item.hidden for item in self.rubric.items)
+
+    @property
+    def _conceals_failures(self) -> bool:
+        """Contests keep their verdicts, which contestants expect. Sealed results have no hidden test."""
+        return self.stage is Stage.RELEASED and not (self.rubric and self.rubric.assignment.problem)
+
+    def _redact(self, result: AttemptResult) -> AttemptResult:
+        if self.session.student is None and result.feedback.startswith(SEALED):
+            return replace(result, feedback=PRACTICE_ONLY + result.feedback.removeprefix(SEALED))
+        has_hidden = self._has_hidden_tests or any(test.hidden for test in result.tests)
+        return conceal_failures(result) if has_hidden and self._conceals_failures else result
 
     def _summarize(self, attempt: SummaryT) -> SummaryT:
         """An attempt without `points_max` is pending, or has not reached any test."""

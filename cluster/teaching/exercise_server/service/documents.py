@@ -107,7 +107,7 @@ def describe_exercise(
         version=version.number,
         points_max=version.points_max,
         protected=version.protected,
-        rules=record.rules,
+        rules=resolve_class_rules(record, None),
         students=overall.students,
         attempts=overall.attempts,
         practice_credential=sign(Credential(record.id)) if sign and record.rules.practice else UNSET,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from datetime import datetime
-from typing import Any
+from datetime import UTC, datetime
+from typing import Any, TypeVar
 
 import msgspec
 from msgspec import UNSET
@@ -12,7 +12,9 @@ from msgspec import UNSET
 from cluster.api.exercises import ATTEMPTS_MAX, FREE_FAILURES, Adjustments, AttemptSummary, Rules, RulesAsked
 from cluster.api.times import format_time
 from cluster.gateway.problems import invalid
-from cluster.teaching.scoring.gradebook.change_warnings import find_reveal_time
+from cluster.teaching.scoring.gradebook.change_warnings import find_release_time, find_reveal_time
+
+AskedT = TypeVar("AskedT", bound=RulesAsked)
 
 NO_ATTEMPTS = "you have no attempts left"
 
@@ -27,12 +29,34 @@ def override_rules(rules: Rules, asked: RulesAsked) -> Rules:
     return msgspec.structs.replace(rules, **list_overrides(asked))
 
 
+def close_at_release(rules: Rules, *, is_sealed: bool) -> Rules:
+    """Return the rules of a class with `closes`: an exam without a deadline ends when it is released."""
+    closes = rules.release if is_sealed and rules.deadline is None else None
+    return msgspec.structs.replace(rules, closes=closes or UNSET)
+
+
+def date_release(rules: Rules, asked: AskedT, now: float) -> AskedT:
+    """Return a change that opens sealed results with `now` as its release time, instead of an earlier one.
+
+    Students read the changes of their grades from that time on, so it must not lie among the markers' work.
+    """
+    changed = override_rules(rules, asked)
+    before, after = (find_release_time(each, each) for each in (rules, changed))
+    time = datetime.fromtimestamp(int(now * 1000) / 1000, UTC)
+    is_backdated = after and after < time and (before is None or time < before)
+    return msgspec.structs.replace(asked, release=time) if is_backdated else asked
+
+
 def adjust_rules(rules: Rules, own: Adjustments) -> Rules:
     """Return the rules of a student, given those of the class. An extension never shortens the deadline."""
     deadline = own.deadline or rules.deadline
     if own.is_extension and own.deadline:
         deadline = rules.deadline and max(rules.deadline, own.deadline)
-    return msgspec.structs.replace(rules, deadline=deadline, attempts=own.attempts or rules.attempts)
+        if rules.closes and rules.closes < own.deadline:
+            deadline = own.deadline
+    closes = UNSET if deadline else rules.closes
+    attempts = own.attempts or rules.attempts
+    return msgspec.structs.replace(rules, deadline=deadline, attempts=attempts, closes=closes)
 
 
 def extends_deadline(class_rules: Rules, deadline: datetime | None) -> bool:
@@ -125,6 +149,8 @@ def explain_refusal(
     if rules.end and rules.end.timestamp() < now:
         event = "the deadline was" if rules.end == rules.deadline else "the period for late work ended"
         return f"{event} at {format_time(rules.end)}"
+    if rules.closes and rules.closes.timestamp() <= now:
+        return f"this exercise ended when its results were released, at {format_time(rules.closes)}"
     if count_left(rules, attempts) == 0 or len(attempts) >= ATTEMPTS_MAX:
         return used_up
     return ""
@@ -135,7 +161,9 @@ def list_warnings(
 ) -> tuple[str, ...]:
     """Return what a teacher may have overlooked in the rules of a student."""
     warnings = []
-    if rules != class_rules and (reason := explain_refusal(rules, attempts, now, "no attempts are left")):
+    # Extra time is usually granted before the exercise opens, which is no reason for a warning.
+    time = max(now, rules.opens.timestamp()) if rules.opens else now
+    if rules != class_rules and (reason := explain_refusal(rules, attempts, time, "no attempts are left")):
         warnings.append(f"this student can't submit now: {reason}")
     if rules.deadline and rules.deadline != class_rules.deadline:
         if class_rules.deadline and rules.deadline < class_rules.deadline:

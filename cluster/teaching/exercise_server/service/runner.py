@@ -6,7 +6,6 @@ import math
 from collections.abc import Callable, Mapping
 from enum import Enum, auto
 from functools import partial
-from itertools import pairwise
 from typing import Any
 
 import attrs
@@ -58,10 +57,14 @@ OnTimeout = Callable[[str], None]
 
 
 class Purpose(Enum):
-    """The occasion of a grading. Nobody can correct code in a regrade, and no teacher sees practice."""
+    """The occasion of a grading. Nobody can correct code in a regrade, and no teacher sees practice.
+
+    `VISIBLE_PRACTICE` runs no hidden test, so only the first of its results' stages may be shown.
+    """
 
     ATTEMPT = auto()
     PRACTICE = auto()
+    VISIBLE_PRACTICE = auto()
     REGRADE = auto()
 
 
@@ -141,7 +144,11 @@ class Runner:
         tenant = options.tenant
         files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
         weight = loaded.weight + sum(map(len, files.values()))
-        steps = loaded.grader.grade(files, is_correctable=purpose is not Purpose.REGRADE)
+        is_visible_only = purpose is Purpose.VISIBLE_PRACTICE
+        grader = loaded.grader
+        if is_visible_only:
+            grader = await self._offload(weight, tenant, lambda: loaded.grader.visible_only)
+        steps = grader.grade(files, is_correctable=purpose is not Purpose.REGRADE)
         loop: StepLoop[Any, None] = StepLoop(steps)
 
         def advance() -> Run | Graded:
@@ -149,7 +156,7 @@ class Runner:
             while isinstance(step := next(loop), Work):
                 with loop.catch_error():
                     loop.result = step.call()
-            is_sealed = bool(loaded.summary.seal)
+            is_sealed = is_visible_only or bool(loaded.summary.seal)
             return _describe(step, purpose, is_sealed=is_sealed) if isinstance(step, Grade) else step
 
         step = await self._offload(weight, tenant, advance)
@@ -263,9 +270,7 @@ def _describe(grade: Grade, purpose: Purpose, *, is_sealed: bool) -> Graded:
         revealed = describe_grade(grade, reveal=True)
     is_lost = not grade.inconclusive.isdisjoint(LOST)
     doubts = tuple(msgspec.structs.replace(each, students=()) for each in grade.doubts)
-    stages = describe_stages(grade) if is_sealed else []
-    distinct = tuple(None if each == earlier else each for earlier, each in pairwise([None, *stages]))
-    results = StoredResults(public, None if revealed == public else revealed, doubts, distinct)
+    results = StoredResults.pack(public, revealed, doubts, describe_stages(grade) if is_sealed else ())
     # A tenant's version may have values of any type, and the store must not get them.
     results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
     if not math.isfinite((results.public.points or 0.0) + results.public.points_max):

@@ -13,7 +13,7 @@ import msgspec
 from cluster.api.exercises import AttemptSummary, Marks, Rules, StudentGrade
 from cluster.api.gradebook import Score
 from cluster.gateway.store.engine import Execute
-from cluster.teaching.exercise_server.service.rules import adjust_rules, override_rules
+from cluster.teaching.exercise_server.service.rules import adjust_rules, close_at_release, override_rules
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import (
@@ -121,7 +121,8 @@ class Standing:
 
 def resolve_class_rules(exercise: ExerciseRecord, offering: Offering | None) -> Rules:
     """Return the rules of an exercise in a course, or outside of any."""
-    return override_rules(exercise.rules, offering.own_rules) if offering else exercise.rules
+    rules = override_rules(exercise.rules, offering.own_rules) if offering else exercise.rules
+    return close_at_release(rules, is_sealed=bool(resolve_version(exercise, offering).seal))
 
 
 def resolve_version(exercise: ExerciseRecord, offering: Offering | None) -> VersionRecord:

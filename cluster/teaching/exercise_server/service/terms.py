@@ -16,7 +16,12 @@ from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull
-from cluster.teaching.exercise_server.service.rules import change_rules, list_overrides, override_rules
+from cluster.teaching.exercise_server.service.rules import (
+    begin_own_rules,
+    change_rules,
+    list_overrides,
+    override_rules,
+)
 from cluster.teaching.exercise_server.service.standings import resolve_class_rules, resolve_version
 from cluster.teaching.exercise_server.store import attempts, courses, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
@@ -52,8 +57,6 @@ def archive(execute: Execute, course: CourseRecord) -> None:
         courses.pin(execute, offering, resolve_version(exercise, offering))
         rules = resolve_class_rules(exercise, offering)
         frozen = {name: getattr(rules, name) for name in _COURSE_RULES} | {"closed": True}
-        if not resolve_version(exercise, offering).needs_release:
-            del frozen["release"]  # the last release, which is not locked out, can't read that rule
         courses.set_own_rules(execute, offering, RulesAsked(**frozen))
 
 
@@ -84,7 +87,7 @@ def copy(
         raise QuotaFull
     course = courses.add(execute, source.tenant, asked.name)
     for offering, exercise in offered:
-        own_rules = _copy_rules(exercise, offering, asked.days, zone)
+        own_rules = _copy_rules(exercise, offering, asked.days, zone, now)
         added = courses.offer(execute, course, exercise.id)
         courses.set_own_rules(execute, added, own_rules)
         courses.pin(execute, added, offering.pinned)
@@ -100,7 +103,9 @@ def copy(
     return CourseCopy(read_course(engine, course), described, tuple(warnings))
 
 
-def _copy_rules(exercise: ExerciseRecord, offering: Offering, days: int, zone: ZoneInfo) -> RulesAsked:
+def _copy_rules(
+    exercise: ExerciseRecord, offering: Offering, days: int, zone: ZoneInfo, now: float
+) -> RulesAsked:
     """Return the rules that the copy overrides. It is not closed, and all its times are its own."""
     rules = resolve_class_rules(exercise, offering)
     times = {
@@ -109,7 +114,8 @@ def _copy_rules(exercise: ExerciseRecord, offering: Offering, days: int, zone: Z
         if isinstance(time := getattr(rules, name), datetime)
     }
     shifted = change_rules(msgspec.structs.replace(rules, closed=False, **times), RulesAsked())
-    return RulesAsked(**_list_differences(exercise.rules, shifted) | times)
+    sealed_again = list_overrides(begin_own_rules(shifted, now))
+    return RulesAsked(**_list_differences(exercise.rules, shifted) | times | sealed_again)
 
 
 def _list_differences(rules: Rules, other: Rules) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
+from itertools import pairwise
 from typing import Any, Literal, NamedTuple
 
 import attrs
@@ -27,6 +28,7 @@ from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
+from cluster.teaching.scoring.published.results import Stage
 
 ACCEPTED_PREFIX = "\tdraft "
 """Begins the key of an accepted draft. A student's own keys have no control character."""
@@ -70,13 +72,34 @@ class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
     """An attempt's result; `revealed` has the details of hidden tests, if they make a difference.
 
     Only teachers see `doubts`, which may quote hidden tests. If tests are sealed, students get one of
-    `stages` in place of the other two; None there repeats the stage before.
+    `stages` in place of the other two; None there repeats the stage before. The stages from the release on
+    are left out where `select` gives the same.
     """
 
     public: AttemptResult
     revealed: AttemptResult | None = None
     doubts: tuple[Doubt, ...] = ()
     stages: tuple[AttemptResult | None, ...] = ()
+
+    @classmethod
+    def pack(
+        cls,
+        public: AttemptResult,
+        revealed: AttemptResult,
+        doubts: tuple[Doubt, ...],
+        stages: Sequence[AttemptResult],
+    ) -> StoredResults:
+        """Return the stored form, which has no result twice."""
+        usual = {Stage.RELEASED: public, Stage.REVEALED: revealed}
+        needed = list(stages)
+        while len(needed) > Stage.RELEASED and needed[-1] == usual[Stage(len(needed) - 1)]:
+            needed.pop()
+        distinct = tuple(None if each == earlier else each for earlier, each in pairwise([None, *needed]))
+        if revealed == public:
+            return cls(public, None, doubts, distinct)
+        if len(needed) > Stage.RELEASED:  # nobody is shown `public`, which then only gives the outcomes
+            public = msgspec.structs.replace(public, feedback="")
+        return cls(public, revealed, doubts, distinct)
 
     def select(self, *, reveal: bool) -> AttemptResult:
         """Return the result with the details of hidden tests only if they are revealed to its reader.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from datetime import datetime
 
 import attrs
@@ -72,7 +72,9 @@ def list_change_warnings(change: ExerciseChange) -> list[str]:
         *list_loopholes(rules, after.rules),
         *_check_late_work(rules),
         *_check_reveals(change),
+        *_check_missing_release(change),
         *_check_release(change),
+        *_check_closing(change),
         *check_deadline(None if rules.closed else rules.end, change.now, is_late=rules.end != rules.deadline),
         *_check_versions(change),
     ]
@@ -99,7 +101,9 @@ def list_loopholes(rules: Rules, exercise_rules: Rules) -> list[str]:
     """Return warnings about the rules of a class that undo each other."""
     warnings = []
     if rules.practice and rules.attempts is not None:
-        warnings.append("Whoever has the practice link gets results without using an attempt")
+        warnings.append(
+            "Whoever has the practice link gets the visible tests' results without using an attempt"
+        )
     revealed = find_reveal_time(rules, exercise_rules)
     if revealed and _accepts_work(rules, revealed):
         warnings.append(
@@ -114,7 +118,8 @@ def _find_course(exercise: Exercise | None, course: str) -> ExerciseCourse | Non
 
 
 def _accepts_work(rules: Rules, time: datetime) -> bool:
-    return not rules.closed and (rules.end is None or time < rules.end)
+    end = rules.end or rules.closes
+    return not rules.closed and (not end or time < end)
 
 
 def _count_own_students(exercise: Exercise) -> int:
@@ -191,21 +196,71 @@ def _check_reveals(change: ExerciseChange) -> Iterator[str]:
                 break
 
 
+def _list_classes(exercise: Exercise, course: str) -> dict[str, Exercise | ExerciseCourse]:
+    """Return the classes that a change reaches, by their courses' ids; the id is empty outside of courses."""
+    classes: dict[str, Exercise | ExerciseCourse] = {
+        each.id: each for each in exercise.courses if course in {"", each.id} and not each.archived
+    }
+    if not course and (not classes or _count_own_students(exercise)):
+        classes[""] = exercise
+    return classes
+
+
+def _name_classes(exercise: Exercise, ids: Iterable[str]) -> str:
+    labels = label_courses(exercise.courses)
+    labels[""] = "the students in no course" if exercise.courses else "all students"
+    return " and ".join(labels[each] for each in ids)
+
+
+def _check_missing_release(change: ExerciseChange) -> Iterator[str]:
+    """Warn if the results of a new version wait for a release."""
+    exercise = change.after
+    if change.before and change.before.version == exercise.version:
+        return
+    classes = _list_classes(exercise, change.course)
+    if waiting := [at for at, each in classes.items() if each.needs_release and not each.rules.release]:
+        whom = f" for {_name_classes(exercise, waiting)}" if len(waiting) < len(classes) else ""
+        command = f"javacluster exercises release {shlex.quote(exercise.name)}"
+        yield f"No release time is set{whom}: `{command}` gives students the sealed results and the marks"
+
+
+def _check_closing(change: ExerciseChange) -> Iterator[str]:
+    """Say whose work a release ends, and who may submit again after seeing the released results."""
+    exercise = change.after
+    closing: dict[datetime, list[str]] = {}
+    reopened = []
+    for course, each in _list_classes(exercise, change.course).items():
+        new = each.rules
+        old = _find_course(change.before, course) if course else change.before
+        was_closing = old.rules.closes if old else None
+        if new.closes and not new.closed and (new.closes != was_closing or "closed" in change.rules):
+            closing.setdefault(new.closes, []).append(course)
+        if was_closing and was_closing <= change.now and _accepts_work(new, change.now):
+            reopened.append(course)
+    for time, ids in closing.items():
+        when = f" at {format_time(time)}" if change.now < time else ""
+        whom = _name_classes(exercise, ids)
+        yield (
+            f"There is no deadline, so the release closes the exercise for {whom}{when}. Only students "
+            "with an extension can still submit. To reopen it, set a deadline, or remove the release"
+        )
+    if reopened:
+        whom = _name_classes(exercise, reopened)
+        yield f"The exercise opens again for {whom}, who may have seen the released results"
+
+
 def _check_release(change: ExerciseChange) -> Iterator[str]:
-    """Warn if results wait for a release, or if one class gets them while another can still submit."""
+    """Warn if a release waits, or if one class gets its results while another can still submit."""
     exercise = change.after
     course = _find_course(exercise, change.course)
     own = course or exercise
-    if not own.needs_release:
-        return
     time = find_release_time(own.rules, own.rules)
-    if time is None:
-        if change.before is None or change.before.version != exercise.version:
-            command = f"javacluster exercises release {shlex.quote(exercise.name)}"
-            yield f"No release time is set: `{command}` gives students the sealed results and the marks"
+    if time is None or not own.needs_release:
         return
-    classes = [each.rules for each in exercise.courses]
-    if course and any(each.end and _accepts_work(each, max(time, change.now)) for each in classes):
+    others = [
+        each.rules for each in exercise.courses if each is not course and (each.rules.end or own.rules.closes)
+    ]
+    if course and any(_accepts_work(each, max(time, change.now)) for each in others):
         yield f"Results are released from {format_time(time)}, while another course can still submit"
     if time != own.rules.release and change.now < time:
         yield f"Results stay sealed until the work ends at {format_time(time)}, or you close the exercise"

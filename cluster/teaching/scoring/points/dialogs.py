@@ -8,6 +8,12 @@ from cluster.source.declarations import find_identifiers
 from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.settings import Settings
 
+_OTHER_WINDOWS = (
+    "the tests answer JOptionPane's dialogs only in a program without other windows or components"
+)
+_NO_WINDOWS = "the tests have no dialogs or windows: read from System.in, and print to System.out"
+SCREEN_NOTES = (_OTHER_WINDOWS, _NO_WINDOWS)
+
 
 def lacks_screen(exception: str) -> bool:
     """Whether the first line of an exception is that of a dialog or a window in a headless JVM."""
@@ -23,6 +29,4 @@ def offer_dialogs(settings: Settings, sources: Iterable[str]) -> list[Answer]:
 
 def describe_missing_screen(settings: Settings) -> str:
     """Return the note for the author of a program that `lacks_screen`."""
-    if settings.dialogs == "console":
-        return "the tests answer JOptionPane's dialogs only in a program without other windows or components"
-    return "the tests have no dialogs or windows: read from System.in, and print to System.out"
+    return _OTHER_WINDOWS if settings.dialogs == "console" else _NO_WINDOWS

@@ -29,7 +29,7 @@ from cluster.teaching.scoring.points.violations import is_guarded
 from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
-_STUBBED = "the tests are protected, and those that reach this code fail"
+STUBBED = "the tests are protected, and those that reach this code fail"
 _PARTIAL_BUILD = "some sources do not compile here: the tests that do not need them count"
 _REASONS_MAX = 10
 """Reasons that feedback lists."""
@@ -187,7 +187,7 @@ def _describe_stubs(grade: Grade, units: ProgramOutcome) -> list[str]:
     if not any(test.verdict == Verdict.ERROR for test in grade.tests):
         return []
     stubbed = [reason for reason in units.unverified or () if reason.stubbed and not reason.is_starter]
-    return [f"{_STUBBED}: {line}" for line in _explain_reasons(stubbed)]
+    return [f"{STUBBED}: {line}" for line in _explain_reasons(stubbed)]
 
 
 def _describe_compilations(results: Sequence[ProgramOutcome]) -> Iterator[str]:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import partial
+from functools import cached_property, partial
 from http import HTTPStatus
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 import attrs
 from msgspec import UNSET
@@ -29,12 +29,16 @@ from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_f
 from cluster.teaching.scoring.points.violations import doubt_forbidden
 from cluster.teaching.scoring.published.forbidden_uses import UseFinder
 from cluster.teaching.scoring.published.version import Version
+from cluster.teaching.scoring.published.visible_only import seal_rubric, skip_hidden
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
+from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.task import NAME_MAX, Task, TaskKind
 from cluster.teaching.scoring.tasks.task_results import store_result
 from cluster.wire.jobs import TimedOutTest
+
+T = TypeVar("T")
 
 
 def is_submittable(name: str) -> bool:
@@ -100,11 +104,14 @@ class DirectQueue(JobQueue):
 class Grader:
     """Holds the parts that all submissions share. Nothing of one submission reaches another."""
 
-    def __init__(self, version: Version, cpu_max_s: float) -> None:
+    def __init__(self, version: Version, cpu_max_s: float, *, runs_hidden: bool = True) -> None:
         """`cpu_max_s` is the highest limit of CPU time that the cluster allows."""
         assignment = version.rubric.assignment
         rubric = version.rubric
         environment = version.environment
+        self._version = version
+        self._cpu_max_s = cpu_max_s
+        self._runs_hidden = runs_hidden
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader
         self._finder: UseFinder | None = None
@@ -117,6 +124,12 @@ class Grader:
             if rubric.policy.is_protected and assignment.tests and assignment.settings.on_forbidden is UNSET:
                 self._finder = UseFinder(requests, rubric)
 
+    @cached_property
+    def visible_only(self) -> Grader:
+        """A grader that runs no hidden test; see `skip_hidden`."""
+        version = attrs.evolve(self._version, rubric=seal_rubric(self._rubric))
+        return Grader(version, self._cpu_max_s, runs_hidden=False)
+
     def grade(self, files: Mapping[str, bytes], *, is_correctable: bool = False) -> Steps:
         """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts.
 
@@ -128,13 +141,17 @@ class Grader:
         rubric = self._rubric
         kept = InMemory()
         queue = DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
+
+        def select(rounds: Rounds[T]) -> Rounds[T]:
+            return rounds if self._runs_hidden else skip_hidden(rounds, rubric, kept)
+
         if is_correctable and self._finder:
-            uses = yield from queue.run(self._finder.find(submission, kept))
+            uses = yield from queue.run(select(self._finder.find(submission, kept)))
             if doubts := doubt_forbidden(rubric.assignment, uses):
                 refused = withhold(attrs.evolve(ungraded(rubric, submission, ""), doubts=tuple(doubts)))
                 yield attrs.evolve(refused, unverified=tuple(uses))
                 return
-        grade = yield from queue.run(self._grader.grade(submission))
+        grade = yield from queue.run(select(self._grader.grade(submission)))
         # Without a program or a finished job there is nothing to decide, and no attempt may be used.
         has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
         gated = attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)
@@ -144,8 +161,8 @@ class Grader:
 def disclose_timeout(rubric: Rubric, paths: Iterable[str], task: Task, timeout: TimedOutTest) -> str | None:
     """Return the location of a timeout that a student learns at once, or empty; None if nothing is said.
 
-    The result will have the verdict of each test, so the fact of a timeout is no secret. Its line is given
-    only if the result could have it too: for a visible test, in a job without hidden unit tests.
+    The line is given only if the result could have it too: for a visible test, in a job without hidden unit
+    tests. A timeout without a line may be that of a hidden test, so `Disclosure` decides who learns of it.
 
     Args:
         paths: those of the submission's files.

@@ -31,6 +31,7 @@ NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
 IN_DOUBT = "its points are in doubt, so only your teacher can decide them"
 FORBIDDEN = "it uses something that this exercise forbids, so no test ran. Correct it, and submit again"
 SEALED = "Your submission is stored. Its points and further results are sealed for now."
+PRACTICE_ONLY = "Practice runs only the visible tests of this exercise, and gives no points."
 
 _CLUSTER_FAULTS = INCONCLUSIVE - {Verdict.CHECKER_ERROR}
 _MESSAGE_MAX = 2000

@@ -1,0 +1,51 @@
+"""Grades a practice submission without running the hidden tests.
+
+Omitting their results is not enough where anyone may submit without limit: a program could loop for some
+hidden inputs, and the time of the response would tell which.
+"""
+
+from __future__ import annotations
+
+from typing import TypeVar
+
+import attrs
+
+from cluster.api.steps import StepLoop
+from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.responses import CaseResult, Compilation, ProgramOutcome
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.tasks.result_cache import Kept
+from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.task import NAME_MAX, TaskKind
+
+T = TypeVar("T")
+
+_NO_UNITS = ProgramOutcome(Verdict.OK, compilation=Compilation())
+_PASSED_CASE = ProgramOutcome(Verdict.OK, runs=(CaseResult(Verdict.OK),))
+
+
+def seal_rubric(rubric: Rubric) -> Rubric:
+    """Return a rubric whose grades have `unsealed`, the part that depends on no hidden test."""
+    assignment = rubric.assignment.with_settings(sealed=True)
+    assignment = attrs.evolve(assignment, shown=assignment.shown or ())
+    return attrs.evolve(rubric, assignment=assignment, may_omit_visible_job=False)
+
+
+def skip_hidden(rounds: Rounds[T], rubric: Rubric, kept: Kept) -> Rounds[T]:
+    """Act as `yield from rounds`, but cache placeholders for the hidden tests, so that none runs.
+
+    Only the `unsealed` part of such a grade has a meaning.
+    """
+    cases = [item for item in rubric.items if not item.unit]
+    hidden = {item.name[:NAME_MAX] for item in cases if item.hidden}
+    hidden -= {item.name[:NAME_MAX] for item in cases if not item.hidden}
+    for tasks in (loop := StepLoop(rounds)):
+        keys = [(key, test.name) for task in tasks for key, test in zip(task.keys, task.tests, strict=True)]
+        needed = {key for key, name in keys if name not in hidden}  # equal tests have one key
+        for key in {key for key, _name in keys} - needed:
+            kept.put(key, _PASSED_CASE)
+        for task in tasks:
+            if task.kind is TaskKind.ALL_UNIT_TESTS and rubric.has_hidden_units:
+                kept.put(task.key, _NO_UNITS)
+        loop.result = yield tasks
+    return loop.value
