@@ -225,8 +225,8 @@ def test_an_unpublished_exercise_of_the_last_release_moves_to_its_own_tenant(bro
     page = AuthorPage.start(browser, school, TOKENS["ann"])
     browser.get(f"{school}livez")
     script = """sessionStorage[`javacluster:folder:${arguments[0]}:new`] = arguments[2];
-        if (!arguments[1]) sessionStorage.removeItem(`javacluster:token:${arguments[0]}`)"""
-    browser.execute_script(script, school, has_token, json.dumps(STORED_BY_0_10_0))
+        if (arguments[1]) sessionStorage[`javacluster:token:${arguments[0]}`] = arguments[1]"""
+    browser.execute_script(script, school, has_token and TOKENS["ann"], json.dumps(STORED_BY_0_10_0))
     for name, answer, text in (
         ("bo", "Cancel", "No exercise yet"),
         ("ann", "It is mine", "Continue to edit"),

@@ -1,7 +1,8 @@
-// Requests to a gateway. A token is kept until the tab closes, and is sent to this gateway only.
+// Requests to a gateway. A token is kept in a session of the browser, and is sent to this gateway only.
 
 import { ask } from "./dialogs.js";
 import { sleep } from "./dom.js";
+import { endSession, openSession, readCredential } from "./sessions.js";
 import { read, write } from "./storage.js";
 
 /** The gateway that served this script, with its path prefix. */
@@ -10,6 +11,10 @@ export const OWN_URL = new URL("..", import.meta.url);
 /** The first diagnostics start a compiler, which takes long on a busy host. */
 const TIMEOUT_MS = 20_000;
 const PREPARATION_POLL_MS = 4000;
+
+/** Return the token in what a user has entered, which may be a whole link that ends in `#TOKEN`.
+ * @param {string} text */
+export const extractToken = (text) => text.replace(/^https?:\/\/[^#]*#/i, "");
 
 export class Gateway extends EventTarget {
   /** The beginning of the paths that run and check programs. */
@@ -28,11 +33,21 @@ export class Gateway extends EventTarget {
   constructor(url) {
     super();
     this.url = new URL(url.pathname.replace(/\/?$/, "/"), url);
-    this.#key = `javacluster:token:${this.url}`;
+    this.#key = `javacluster:token-session:${this.url}`;
+  }
+
+  /** The ID of the token's session. A tab keeps its token, and a tab without one gets the token entered last. */
+  get session() {
+    const own = read("sessionStorage", this.#key) ?? "";
+    if (readCredential(own)) return own;
+    const latest = read("localStorage", this.#key) ?? "";
+    if (!readCredential(latest)) return "";
+    write("sessionStorage", this.#key, latest);
+    return latest;
   }
 
   get token() {
-    return read("sessionStorage", this.#key) ?? this.#unsaved;
+    return this.#unsaved || readCredential(this.session);
   }
 
   /** Ask the user for a token, and return whether one was entered.
@@ -40,21 +55,29 @@ export class Gateway extends EventTarget {
   async askToken(parent, text) {
     const token = await ask(parent, {
       title: "Access token",
-      text: `${text} Your teacher or the cluster's operator has one. It is kept until you close this tab.`,
+      text: `${text} Your teacher or the cluster's operator has one. It is kept until you close the browser.`,
       label: "Token",
       type: "password",
       confirm: "Use token",
       check: (value) => (/^[!-~]*$/.test(value) ? "" : "A token has no spaces and only ASCII characters."),
     });
     if (token === null) return false;
-    this.useToken(token);
+    this.useToken(extractToken(token));
     return token !== "";
   }
 
-  /** Keep a token until the tab closes, and dispatch `token`. An empty one is forgotten.
+  /** Keep a token, and dispatch `token`. An empty one ends the session of the present token, in all tabs.
    * @param {string} token */
   useToken(token) {
-    this.#unsaved = write("sessionStorage", this.#key, token || null) ? "" : token;
+    if (token) {
+      const session = openSession(token, "teacher");
+      write("sessionStorage", this.#key, session);
+      write("localStorage", this.#key, session);
+      this.#unsaved = session ? "" : token;
+    } else {
+      endSession(this.session);
+      this.#unsaved = "";
+    }
     this.dispatchEvent(new Event("token"));
   }
 

@@ -29,6 +29,7 @@ export function setUpHeader(gateway) {
     gateway.askToken(document.body, "Enter another token, or leave the field empty to remove yours."),
   );
   gateway.addEventListener("token", show);
+  window.addEventListener("storage", show); // another tab may sign in or out
   show();
 }
 
@@ -43,10 +44,9 @@ export function offerOwnTab(label = "Open in a new tab", open = () => openTab(lo
   $("theme").before(button({ id: "own-tab", class: "plain" }, open, icon("tab"), el("span", {}, label)));
 }
 
-/** Set up a page whose fragment is a credential. Another fragment is another person's page. */
+/** Set up a page whose fragment is a credential or a session. Another fragment is another person's page. */
 export function setUpLinkPage() {
   requireBrowser();
   setUpTheme();
-  offerOwnTab();
   window.addEventListener("hashchange", () => location.reload());
 }

@@ -96,6 +96,16 @@ export function listUnownedItems(url) {
   return findKeys("sessionStorage", prefix).map((key) => [key, `folder:${key.slice(prefix.length)}`]);
 }
 
+/** Up to release 0.11.0, each tab had a copy of the token. Remove and return this tab's copy. It must not become a
+ * session, because its owner may have signed out in another tab.
+ * @param {URL} url */
+export function takeOldToken(url) {
+  const key = `javacluster:token:${url}`;
+  const token = read("sessionStorage", key) ?? "";
+  write("sessionStorage", key, null);
+  return token;
+}
+
 /** Release 0.10.0 stored the name of any teacher under this key. */
 export const UNOWNED_AUTHOR = "javacluster.author";
 

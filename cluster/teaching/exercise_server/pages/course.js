@@ -15,28 +15,30 @@ import {
   formatShare,
   hasPassed,
   listDeadlines,
-  scalePoints,
 } from "./grade-notes.js";
 import { setUpLinkPage } from "./header.js";
 import { capitalize } from "./hints.js";
 import { explainWithheld } from "./marks.js";
 import { ExerciseGateway, hasStatus } from "./requests.js";
-import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
+import { explainSignOut, followSession, handOver, isSignedOut, signIn } from "./sign-out.js";
 import { noteCourse, Student } from "./student-storage.js";
 
 const REFRESH_MS = 60_000;
 /** Spreads the requests of a class when its exam opens. */
 const JITTER_MS = 2000;
 
-const credential = /^#([0-9a-f]{32}\.[\w.-]+)$/.exec(location.hash)?.[1];
+const signedIn = signIn((text) => (/^[0-9a-f]{32}\.[\w.-]+$/.test(text) ? "student" : undefined));
+const credential = signedIn?.credential;
+/** The exercises link back to this address. Without a session it has the credential, which must not be stored. */
+const ownAddress = signedIn?.session ? location.href : undefined;
 
 /** @type {(exercise: OwnExercise, now: string) => HTMLElement} */
-function drawStatus({ rules, refusal, attempts, attempts_left: left, unsubmitted }, now) {
+function drawStatus({ rules, refusal, attempts, attempts_left: left, unsubmitted, grade }, now) {
   if (rules.closed) return drawTag("closed", "quiet");
   if (rules.opens && !hasPassed(rules.opens, now)) return drawTag("not open yet", "quiet");
   if (refusal) return drawTag(left === 0 ? "no attempts left" : "ended", "quiet");
   if (hasPassed(rules.deadline, now)) return drawTag("open for late work", "caution");
-  return drawTag(attempts || unsubmitted ? "open" : "open, not started");
+  return drawTag(attempts || unsubmitted || grade ? "open" : "open, not started");
 }
 
 /** @type {(exercise: OwnExercise, now: string) => HTMLElement} */
@@ -49,10 +51,11 @@ function drawExercise(exercise, now) {
     ["Grade", grade ? capitalize(explainGrade(grade)) : explainWithheld(exercise)],
     ["Comment", drawComment(comment)],
   ]);
+  const href = `../exercises/${id}${handOver(credential, "student", ownAddress)}`;
   return el(
     "li",
     {},
-    el("h2", {}, el("a", { href: `../exercises/${id}#${credential}` }, title)),
+    el("h2", {}, el("a", { href }, title)),
     drawStatus(exercise, now),
     exercise.unsubmitted
       ? drawTag(exercise.attempts ? "changes not submitted" : "not submitted", "caution")
@@ -67,16 +70,12 @@ function drawExercise(exercise, now) {
 }
 
 /** @param {CourseView} view */
-function drawCourse({ exercises, now }) {
+function drawCourse({ exercises, now, total, unfinished }) {
   if (!exercises.length)
     return [drawState("No exercises yet", "This link will list them for the whole term.")];
-  const total = {
-    points: exercises.reduce((sum, { grade, points_max }) => sum + scalePoints(grade, points_max), 0),
-    points_max: exercises.reduce((sum, { points_max }) => sum + points_max, 0),
-  };
-  const ending = exercises.some(explainWithheld) ? ", besides those that are not final yet." : ".";
+  const ending = unfinished ? ", without the exercises whose grades are not final yet." : ".";
   return [
-    el("p", { id: "total" }, "You have ", el("b", {}, formatScore(total)), ending),
+    total?.points_max ? el("p", { id: "total" }, "You have ", el("b", {}, formatScore(total)), ending) : "",
     el("ol", { id: "exercises" }, ...exercises.map((exercise) => drawExercise(exercise, now))),
     el("p", { class: "muted" }, "This link is your password for the course: do not share it."),
   ];
@@ -109,7 +108,7 @@ function draw() {
 
 /** Load the course, and again whenever it may have changed. A dropped student may be readmitted. */
 async function refresh() {
-  if (isSignedOut()) return show([drawState(SIGNED_OUT, AFTER_SIGN_OUT)]);
+  if (isSignedOut()) return show([drawState(...explainSignOut())]);
   if (!credential)
     return show([drawState("This link is incomplete", "Copy your whole link, including the part after #.")]);
   let delays = [REFRESH_MS];
@@ -143,4 +142,4 @@ setUpLinkPage();
 // The browser restores this page from its cache after the student has earned points.
 window.addEventListener("pageshow", ({ persisted }) => persisted && refresh());
 document.addEventListener("visibilitychange", () => document.hidden || refresh());
-if (!credential || beginSession(new Student(nameOwner(credential)))) await refresh();
+if (!signedIn || followSession(signedIn, new Student(nameOwner(signedIn.credential)))) await refresh();

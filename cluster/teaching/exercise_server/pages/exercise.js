@@ -2,7 +2,7 @@
 
 import { Assignment, explainRefusal } from "./assignment.js";
 import { Countdown } from "./countdown.js";
-import { $, button, el, sleep } from "./dom.js";
+import { $, button, el, icon, sleep } from "./dom.js";
 import { DraftPanel } from "./draft-panel.js";
 import { Drafts } from "./drafts.js";
 import { parseLink } from "./exercise-link.js";
@@ -10,14 +10,22 @@ import { formatError } from "./grade-notes.js";
 import { mountLinkPage } from "./link-page.js";
 import { Playground } from "./playground.js";
 import { hasStatus } from "./requests.js";
-import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
+import { findSession } from "./sessions.js";
+import { explainSignOut, followSession, isSignedOut, signIn } from "./sign-out.js";
 import { addHeightSplitter } from "./splitter.js";
 import { StudentGateway } from "./student.js";
-import { claimDrafts, Student } from "./student-storage.js";
+import { claimDrafts, findStudentRole, Student } from "./student-storage.js";
 
 const OPENING_POLL_MS = 60_000;
 const NOT_STORED = "This browser can't keep a draft here. Submit or download your code before you leave.";
 
+/** @param {string} credential */
+const readLink = (credential) => parseLink({ pathname: location.pathname, hash: `#${credential}` });
+
+const signedIn = signIn((credential) => {
+  const link = readLink(credential);
+  return link ? findStudentRole(link) : undefined;
+});
 const { root, createEditor, showState } = await mountLinkPage();
 
 /** Return the exercise once it has opened.
@@ -41,10 +49,18 @@ async function waitForOpening(gateway) {
   }
 }
 
-/** @param {NonNullable<ReturnType<typeof parseLink>>} link */
-async function start(link) {
+/** Link to the course's page, if the student has come from there. An exercise's own link does not open the course.
+ * @param {string} session */
+function offerCourse(session) {
+  const href = findSession(session)?.course;
+  if (href) $("skip").after(el("a", { id: "course-link", href }, icon("back"), el("span", {}, "Course")));
+}
+
+/** @type {(signedIn: import("./sign-out.js").SignIn, link: NonNullable<ReturnType<typeof parseLink>>) => Promise<void>} */
+async function start(signedIn, link) {
   const student = new Student(link.owner);
-  if (!beginSession(student)) return;
+  if (!followSession(signedIn, student)) return;
+  offerCourse(signedIn.session);
   const gateway = new StudentGateway(link);
   const countdown = new Countdown(root, gateway);
   const view = await waitForOpening(gateway);
@@ -83,15 +99,15 @@ async function start(link) {
   });
 }
 
-const link = parseLink(location);
+const link = signedIn && readLink(signedIn.credential);
 if (link) {
   showState("Loading the exercise", "", "busy");
-  await start(link).catch((error) => {
+  await start(signedIn, link).catch((error) => {
     const isRefused = hasStatus(error, 401);
     const retry = button({}, () => location.reload(), "Try again"); // a dropped student may be readmitted
     showState(isRefused ? "No access" : "The exercise can't be loaded", formatError(error), "caution", retry);
   });
-} else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
+} else if (isSignedOut()) showState(...explainSignOut(), "empty");
 else {
   const text = "Open the exercise in your course, or copy your whole link, including the part after #.";
   showState("This link is incomplete", text, "caution");

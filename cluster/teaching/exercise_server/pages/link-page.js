@@ -14,7 +14,7 @@ export async function mountLinkPage(...styles) {
   const { parent: root, createEditor } = await mount($("host"), "page", sheets);
   addAnnouncer(root);
   $("theme").before(drawSizeMenu(root));
-  $("skip").addEventListener("click", (event) => event.preventDefault()); // the fragment is the credential
+  $("skip").addEventListener("click", (event) => event.preventDefault()); // the fragment is the session
   /** @type {(title: string, text: string, kind: string, ...more: HTMLElement[]) => void} */
   const showState = (title, text, kind, ...more) => {
     const state = drawState(title, text, kind, ...more);

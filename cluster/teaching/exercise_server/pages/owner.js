@@ -22,6 +22,7 @@ import { showOffer } from "./offer.js";
 import { showLinks } from "./publication.js";
 import { reviewRegrade } from "./regrade.js";
 import { concernsField } from "./requests.js";
+import { handOver } from "./sign-out.js";
 import { StartScreen } from "./start-screen.js";
 import { showClassLinks } from "./student-links.js";
 
@@ -322,7 +323,7 @@ export class Owner {
       tab.opener = null;
       try {
         const { credential } = await this.gateway.call("POST", `v1/exercises/${id}/trials`);
-        tab.location.href = new URL(`exercises/${id}#${credential}`, this.gateway.url).href;
+        tab.location.href = new URL(`exercises/${id}${handOver(credential, "trial")}`, this.gateway.url).href;
       } catch (error) {
         tab.close();
         throw error;

@@ -32,7 +32,7 @@ export const concernsField = (error, path) => error instanceof GatewayError && e
 
 /** Dispatches `refused` if the credential or token is not valid. */
 export class ExerciseGateway extends Gateway {
-  /** Without the credential of a link, it uses the token of this browser tab. */
+  /** Without the credential of a link, it uses the token that the browser keeps. */
   constructor(credential = "") {
     super(OWN_URL);
     this.credential = credential;
@@ -43,10 +43,14 @@ export class ExerciseGateway extends Gateway {
     return this.credential || super.token;
   }
 
-  /** Another page of this tab may enter another token, which must not get this page's work.
-   * @param {string} token */
+  /** Use the browser's present token from now on. A token that is entered later must not get this page's work. */
+  holdToken() {
+    this.credential = this.token;
+  }
+
+  /** @param {string} token */
   useToken(token) {
-    this.credential = token;
+    this.credential = "";
     super.useToken(token);
   }
 
@@ -67,9 +71,13 @@ export class ExerciseGateway extends Gateway {
   }
 }
 
-/** Return the path of a route below an exercise, for one course or for all, and perhaps with a flag.
- * @type {(place: Place, route?: string, flag?: string) => string} */
-export function exercisePath({ exercise, course }, route = "", flag = "") {
-  const query = [course && `course=${course}`, flag && `${flag}=1`].filter(Boolean).join("&");
+/** The most students that a path may name. */
+export const STUDENTS_PER_REQUEST = 100;
+
+/** Return the path of a route below an exercise, for one course or for all, and perhaps with a flag, or for some students.
+ * @type {(place: Place, route?: string, flag?: string, students?: {number: number}[]) => string} */
+export function exercisePath({ exercise, course }, route = "", flag = "", students = []) {
+  const named = students.length > 0 && `students=${students.map(({ number }) => number).join()}`;
+  const query = [course && `course=${course}`, flag && `${flag}=1`, named].filter(Boolean).join("&");
   return `v1/exercises/${exercise}${route && `/${route}`}${query && `?${query}`}`;
 }

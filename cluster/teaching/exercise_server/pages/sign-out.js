@@ -1,15 +1,32 @@
-// Signing out. A page can't delete the browser's history, whose entries have links. So a sign-out leaves a random
-// mark for the person, and each entry remembers the mark that it has begun with. Opening a link makes a new entry.
+// Signing in with a link, and signing out. sessions.js explains how the browser keeps a credential.
+//
+// A page moves the credential of its link into a session, and changes its address from `#CREDENTIAL` to
+// `#session=ID`. A reload, a duplicated tab and the Back button then work only while that session lasts.
 
 import { confirm } from "./dialogs.js";
-import { digest } from "./digest.js";
 import { $, button, el, icon } from "./dom.js";
-import { closeStorage, read, write } from "./storage.js";
+import { offerOwnTab, openTab } from "./header.js";
+import {
+  areSessionsShared,
+  endSession,
+  endSessions,
+  findSession,
+  openSession,
+  readCredential,
+} from "./sessions.js";
+import { closeStorage } from "./storage.js";
+
+/** @typedef {import("./sessions.js").Role} Role */
+
+/**
+ * @typedef {object} SignIn
+ * @property {string} credential
+ * @property {Role} role
+ * @property {string} session the ID, which is empty if the browser can't store a session
+ */
 
 /**
  * @typedef {object} Person
- * @property {string} name never names another person
- * @property {() => string[]} [listNames] all names of the person, if other pages have other ones
  * @property {() => Promise<string>} save saves what it can, and returns a warning about the rest
  * @property {(keepsUnsent: boolean) => void} forget removes what the browser has kept
  */
@@ -17,52 +34,112 @@ import { closeStorage, read, write } from "./storage.js";
 export const SIGNED_OUT = "You are signed out";
 export const AFTER_SIGN_OUT =
   "To go on, open your link again. On a shared computer, also clear the browser's history, which may list that link.";
+const MOVED = "This page continues in its own tab";
+const AFTER_MOVE = "To work here instead, open it in your course again.";
 
-/** @param {string} name */
-const nameMark = (name) => `javacluster:signed-out:${digest(name)}`;
+const SESSION = "#session=";
+
+/** The sessions that a sign-out ends. A browser can't tell which links belong to one person, so it ends them all.
+ * @type {Record<Role, Role[]>} */
+const ENDED_ROLES = {
+  teacher: ["teacher", "trial", "practice"],
+  student: ["student"],
+  trial: ["trial"],
+  practice: ["practice"],
+};
+
+/** @type {SignIn | undefined} */
+let current;
 
 export const isSignedOut = () => Boolean(history.state?.signedOut);
 
-/** Load the page again without its link, which also ends its programs and requests. */
-function leave() {
+/** Return the heading and the text of a page whose session has ended.
+ * @returns {[string, string]} */
+export const explainSignOut = () =>
+  history.state?.moved ? [MOVED, AFTER_MOVE] : [SIGNED_OUT, AFTER_SIGN_OUT];
+
+const hasEnded = () => Boolean(current?.session) && !findSession(current?.session ?? "");
+
+/** Sign in with the page's address, which has a link's credential or a session's ID.
+ * `findRole` returns nothing for a text that is no credential of this page.
+ * @type {(findRole: (credential: string) => Role | undefined) => SignIn | null} */
+export function signIn(findRole) {
+  const { hash, pathname, search } = location;
+  const resumed = hash.startsWith(SESSION) ? hash.slice(SESSION.length) : "";
+  const credential = resumed ? readCredential(resumed) : hash.slice(1);
+  if (resumed && !credential) history.replaceState({ signedOut: true }, "", pathname);
+  const role = findRole(credential);
+  if (!role) return null;
+  const session = resumed || openSession(credential, role);
+  // The practice link is public, and people pass it on from the address bar.
+  if (session && role !== "practice")
+    history.replaceState(history.state, "", pathname + search + SESSION + session);
+  return { credential, role, session };
+}
+
+/** Return the fragment for a page that this page opens with another credential. The fragment has a session's ID if
+ * possible, so that neither the browser's history nor a tab that has yet to load gets the credential.
+ * @type {(credential: string, role: Role, course?: string) => string} */
+export function handOver(credential, role, course) {
+  if (hasEnded()) return "";
+  const session = openSession(credential, role, course);
+  return session && areSessionsShared() ? SESSION + session : `#${credential}`;
+}
+
+/** Load the page again without its session, which also ends its programs and requests. */
+function leave(moved = false) {
   closeStorage();
   document.body.style.display = "none";
   window.addEventListener("beforeunload", (event) => event.stopImmediatePropagation(), true);
-  history.replaceState({ signedOut: true }, "", location.pathname);
+  history.replaceState({ signedOut: true, moved }, "", location.pathname);
   location.reload();
 }
 
-/** @param {Person} person */
-async function signOut(person) {
+/** @type {(role: Role, person: Person) => Promise<void>} */
+async function signOut(role, person) {
   const warning = await person.save();
   if (warning && !(await confirm(document.body, "Sign out and lose work?", warning, "Sign out anyway")))
     return;
-  const names = person.listNames?.() ?? [person.name];
   person.forget(false);
-  for (const name of names) write("localStorage", nameMark(name), String(Math.random()));
+  endSessions((record) => ENDED_ROLES[role].includes(record.role));
   leave();
 }
 
-/** Add the button to the header. Return false if the person has signed out since this entry of the history began.
- * @param {Person} person */
-export function beginSession(person) {
-  const readMark = () => read("localStorage", nameMark(person.name)) ?? "";
-  const session = history.state?.session ?? readMark();
+/** Open a framed page in a tab. Browsers keep the storage of a frame in another site apart, so a sign-out in the
+ * tab would not reach that frame. The frame therefore gives up its session, unless it has work that is not saved.
+ * @type {(signedIn: SignIn, person: Person) => Promise<void>} */
+async function openOwnTab({ credential, role, session }, person) {
+  if (role === "practice" || (session && areSessionsShared())) return void openTab(location.href);
+  const tab = window.open(); // browsers allow that only during the click
+  if (!tab) return;
+  tab.opener = null;
+  const warning = await person.save();
+  tab.location.replace(new URL(`#${credential}`, location.href));
+  if (warning) return;
+  endSession(session);
+  leave(true);
+}
+
+/** Add the buttons to the header, and end the page with its session. Return false if the session has ended already.
+ * @type {(signedIn: SignIn, person: Person) => boolean} */
+export function followSession(signedIn, person) {
+  current = signedIn;
   const check = () => {
-    if (["", session].includes(readMark())) return true;
-    person.forget(true); // nobody was asked about the work of this tab
+    if (!hasEnded()) return true;
+    person.forget(signedIn.role !== "trial"); // nobody was asked about the work of this tab
     leave();
     return false;
   };
   if (!check()) return false;
-  history.replaceState({ ...history.state, session }, "");
-  for (const name of ["storage", "pageshow"]) window.addEventListener(name, check);
+  // A frozen tab, or a page in the back/forward cache, may miss the storage's event.
+  for (const name of ["storage", "pageshow", "visibilitychange"]) window.addEventListener(name, check, true);
+  offerOwnTab(undefined, () => openOwnTab(signedIn, person));
   let isBusy = false;
   const click = async () => {
     if (isBusy) return;
     isBusy = true;
     label.textContent = "Signing out…";
-    await signOut(person).finally(() => {
+    await signOut(signedIn.role, person).finally(() => {
       isBusy = false;
       label.textContent = "Sign out";
     });

@@ -23,7 +23,11 @@ export function drawTokenForm(wasRefused, enter) {
     "form",
     { id: "sign-in", class: "state" },
     el("h2", {}, "Make exercises, and see your students' work"),
-    el("p", {}, "Enter the token that this server's operator gave you. It is kept until you close this tab."),
+    el(
+      "p",
+      {},
+      "Enter the token that this server's operator gave you. It is kept until you sign out or close the browser.",
+    ),
     el(
       "div",
       {},

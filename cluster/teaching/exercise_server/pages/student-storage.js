@@ -53,6 +53,10 @@ function forgetDrafts(owner) {
     for (const ending of ["", ":replaced", ":declined"]) write(store, DRAFT + owner + ending, null);
 }
 
+/** @type {(link: {owner: string, practice: boolean}) => import("./sessions.js").Role} */
+export const findStudentRole = ({ owner, practice }) =>
+  owner.endsWith(TRIAL) ? "trial" : practice ? "practice" : "student";
+
 export function forgetTrials() {
   for (const owner of listOwners()) if (owner.endsWith(TRIAL)) forgetDrafts(owner);
 }
@@ -94,7 +98,7 @@ async function askForOwner(owner) {
   return isOwn;
 }
 
-/** Record which names are one student's, so that a sign-out on any page of the course covers them all.
+/** Record which names are one student's, so that a sign-out on any page of the course removes all their drafts.
  * @type {(member: string, titles: Titles) => void} */
 export function noteCourse(member, titles) {
   write("localStorage", COURSE + member, JSON.stringify({ ...readCourse(member), ...titles }));
@@ -103,7 +107,7 @@ export function noteCourse(member, titles) {
 /** @type {(member: string) => Titles} */
 const readCourse = (member) => JSON.parse(read("localStorage", COURSE + member) ?? "{}");
 
-/** The student of a link to an exercise or a course, as `beginSession` takes them. */
+/** The student of a link to an exercise or a course, as `followSession` takes them. */
 export class Student {
   /** Saves the code in the page's editor, and returns whether the gateway has all of it.
    * @type {(() => Promise<boolean>) | undefined} */
@@ -122,10 +126,6 @@ export class Student {
   /** @returns {Titles} */
   #readTitles() {
     return Object.assign({}, ...this.#listCourses().map(readCourse), { [this.name]: "this exercise" });
-  }
-
-  listNames() {
-    return [...this.#listCourses(), ...Object.keys(this.#readTitles())];
   }
 
   async save() {

@@ -1,8 +1,9 @@
 // The teacher's page: it reads the link or asks for the token, moves between the screens, and refreshes them.
-// The place is kept in the history's state, because the fragment is the credential and a frame may have no storage.
+// The place is kept in the history's state, because the fragment is the session and a frame may have no storage.
 
 import { $, button, el } from "./dom.js";
 import { INTERRUPTED } from "./forms.js";
+import { extractToken } from "./gateway.js";
 import { formatDate, formatError } from "./grade-notes.js";
 import { GradebookScreen } from "./gradebook.js";
 import { drawText } from "./hints.js";
@@ -10,7 +11,14 @@ import { mountLinkPage } from "./link-page.js";
 import { Owner } from "./owner.js";
 import { ExerciseGateway, hasStatus } from "./requests.js";
 import { hasUnsavedMarks, ReviewScreen } from "./review.js";
-import { AFTER_SIGN_OUT, beginSession, isSignedOut, SIGNED_OUT } from "./sign-out.js";
+import {
+  AFTER_SIGN_OUT,
+  explainSignOut,
+  followSession,
+  isSignedOut,
+  SIGNED_OUT,
+  signIn,
+} from "./sign-out.js";
 import { drawTokenForm } from "./start-screen.js";
 import {
   assignUnowned,
@@ -22,12 +30,21 @@ import {
 } from "./teacher-storage.js";
 import { TermScreen } from "./term.js";
 
+const TEACHER_LINK = /^teacher\.[\w.-]+$/;
 const REFRESH_MS = 60_000;
 const BUSY_REFRESH_MS = 4000;
 const UNPUBLISHED =
   "The server has not saved some unpublished changes. To keep them, cancel, and open their exercise.";
 
 const warnOfMarks = () => (hasUnsavedMarks() ? "You have marks that are not saved." : "");
+
+// Any site may frame this page, and could then trick a teacher into clicks. A link is a secret; /teach is not.
+const tokenGateway = window.top === window ? new ExerciseGateway() : null;
+const link = signIn((text) => (TEACHER_LINK.test(text) ? "teacher" : undefined));
+if (/^#jc_[!-~]+$/.test(location.hash)) {
+  tokenGateway?.useToken(location.hash.slice(1)); // from the link that `up` prints
+  history.replaceState(null, "", location.pathname + location.search);
+}
 
 const { root, createEditor, showState } = await mountLinkPage("teach.css", "author.css");
 
@@ -53,8 +70,6 @@ class Router {
    * @type {{key: string, screen: GradebookScreen} | undefined} */
   #exercise;
   #visits = 0;
-  /** Each entry of the history has it, so that a sign-out ends them all. */
-  #session = history.state?.session;
   /** Whether the first screen takes the focus, because it replaces the token's form. */
   #followsForm = Boolean(root.querySelector("#sign-in"));
   #timer = 0;
@@ -79,7 +94,7 @@ class Router {
 
   /** @type {(place: Place, replace?: boolean) => void} */
   go(target, replace = false) {
-    const place = { scope: this.#place.scope, ...target, session: this.#session };
+    const place = { scope: this.#place.scope, ...target };
     if (replace) history.replaceState(place, "");
     else history.pushState(place, "");
     this.#visit(place);
@@ -168,10 +183,11 @@ $("skip").addEventListener("click", () => {
   )?.focus();
 });
 
-/** @param {string} credential */
-async function openLink(credential) {
+/** @param {import("./sign-out.js").SignIn} link */
+async function openLink(link) {
+  const { credential } = link;
   selectTeacher(credential);
-  if (!beginSession({ name: credential, save: async () => warnOfMarks(), forget: forgetTeacher })) return;
+  if (!followSession(link, { save: async () => warnOfMarks(), forget: forgetTeacher })) return;
   showState("Loading the grades", "", "busy");
   const gateway = new ExerciseGateway(credential);
   /** @type {TeacherView} */
@@ -188,6 +204,8 @@ async function openLink(credential) {
 async function openStartPage(gateway) {
   $("title").textContent = "For teachers";
   if (!gateway.token) return askForToken(gateway);
+  const { token: credential, session } = gateway;
+  gateway.holdToken();
   let owner;
   try {
     owner = new Owner(gateway, await gateway.call("GET", "v1/authoring"));
@@ -195,16 +213,10 @@ async function openStartPage(gateway) {
     if (hasStatus(error, 401)) return askForToken(gateway);
     throw error;
   }
-  selectTeacher(gateway.token);
-  const isSignedIn = beginSession({
-    name: gateway.token,
-    save: async () => ((await owner.saveDrafts()).length || hasUnpublished() ? UNPUBLISHED : warnOfMarks()),
-    forget: (keepsUnpublished) => {
-      gateway.useToken("");
-      forgetTeacher(keepsUnpublished);
-    },
-  });
-  if (!isSignedIn) return;
+  selectTeacher(credential);
+  const save = async () =>
+    (await owner.saveDrafts()).length || hasUnpublished() ? UNPUBLISHED : warnOfMarks();
+  if (!followSession({ credential, session, role: "teacher" }, { save, forget: forgetTeacher })) return;
   await offerUnowned();
   await uploadUnpublished(gateway);
   new Router(gateway, { course: null, exercise: "", exercises: [], expires: "", now: "" }, owner);
@@ -212,8 +224,11 @@ async function openStartPage(gateway) {
 
 /** @param {ExerciseGateway} gateway */
 function askForToken(gateway) {
-  const form = drawTokenForm(Boolean(gateway.token), (token) => {
+  const form = drawTokenForm(Boolean(gateway.token), (text) => {
     form.inert = true; // until the gateway has responded
+    // People also paste a whole link: the one that `up` prints, or an invitation.
+    const token = extractToken(text);
+    if (TEACHER_LINK.test(token)) return location.replace(`#${token}`);
     history.replaceState(null, ""); // the place may be another teacher's
     gateway.useToken(token);
     openStartPage(gateway).catch(offerReload);
@@ -228,20 +243,9 @@ function askForToken(gateway) {
 /** @param {unknown} error */
 const offerReload = (error) => showFailure(error, () => location.reload());
 
-/** @param {string} token from the link that `up` prints, or empty */
-function openWithToken(token) {
-  const gateway = new ExerciseGateway();
-  assignUnowned(gateway.token);
-  if (token) gateway.useToken(token);
-  return openStartPage(gateway);
-}
-
-const credential = location.hash.slice(1);
-const isToken = /^jc_[!-~]+$/.test(credential);
-if (isToken) history.replaceState(null, "", location.pathname + location.search);
-if (/^teacher\.[\w.-]+$/.test(credential)) await openLink(credential).catch(offerReload);
-// Any site may frame this page, and could then trick a teacher into clicks. A link is a secret; /teach is not.
-else if ((isToken || !credential) && window.top === window)
-  await openWithToken(credential).catch(offerReload);
-else if (isSignedOut()) showState(SIGNED_OUT, AFTER_SIGN_OUT, "empty");
+if (link) await openLink(link).catch(offerReload);
+else if (tokenGateway && !location.hash) {
+  assignUnowned();
+  await openStartPage(tokenGateway).catch(offerReload);
+} else if (isSignedOut()) showState(...explainSignOut(), "empty");
 else showState("This link is incomplete", "Copy your whole link, including the part after #.", "caution");

@@ -4,7 +4,7 @@ import { confirm } from "./dialogs.js";
 import { digest } from "./digest.js";
 import { FolderDraft } from "./folder-draft.js";
 import { OWN_URL } from "./gateway.js";
-import { listUnownedItems, UNOWNED_AUTHOR } from "./migrations.js";
+import { listUnownedItems, takeOldToken, UNOWNED_AUTHOR } from "./migrations.js";
 import { findKeys, move, read, write } from "./storage.js";
 import { forgetTrials } from "./student-storage.js";
 
@@ -27,9 +27,9 @@ export const nameItem = (name) => prefix + name;
 /** The last release has kept unpublished exercises in the tab. */
 export const hasUnpublished = () => findKeys("sessionStorage", nameItem("folder:")).length > 0;
 
-/** Give unpublished exercises without an owner to the token that the tab had with them, if any.
- * @param {string} token */
-export function assignUnowned(token) {
+/** Give unpublished exercises without an owner to the token that the tab had with them, if any. */
+export function assignUnowned() {
+  const token = takeOldToken(OWN_URL);
   const owner = token ? namePrefix(token) : UNKNOWN;
   for (const [key, name] of listUnownedItems(OWN_URL)) move("sessionStorage", key, owner + name);
 }

@@ -7,8 +7,9 @@ from typing import NamedTuple
 
 import attrs
 from msgspec import UNSET
+from msgspec.structs import replace
 
-from cluster.api.gradebook import CourseView, OwnExercise
+from cluster.api.gradebook import CourseView, OwnExercise, Score
 from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.store import JobStore
@@ -19,6 +20,8 @@ from cluster.teaching.exercise_server.service.sessions import REFUSED
 from cluster.teaching.exercise_server.service.standings import read_own_standings
 from cluster.teaching.exercise_server.store import courses, drafts, exercises
 from cluster.teaching.exercise_server.store.courses import CourseRecord
+from cluster.teaching.scoring.gradebook.grade_tables import scale_scores
+from cluster.teaching.scoring.gradebook.grades import add_up
 
 
 class ViewRequest(NamedTuple):
@@ -52,7 +55,7 @@ class CourseViewBatch:
             if not member.revoked:
                 name = member.name or member.external
                 view = CourseView(course.id, course.name, name, tuple(own[member.external]), time)
-                views[member.id, member.generation] = view
+                views[member.id, member.generation] = _add_total(view)
         return [views.get((credential.member, credential.generation), REFUSED) for credential in credentials]
 
     def _list_exercises(
@@ -84,3 +87,11 @@ class CourseViewBatch:
             )
             found[student.external].append(disclose_grade(own, standing, now))
         return found
+
+
+def _add_total(view: CourseView) -> CourseView:
+    """Work whose grade the student does not have yet must not count as 0, so its exercise is left out."""
+    counted = [each for each in view.exercises if each.grade or not (each.attempts or each.sealed)]
+    _points, total = scale_scores([each.grade for each in counted], counted)
+    maximum = add_up(each.points_max for each in counted)
+    return replace(view, total=Score(total, maximum), unfinished=len(counted) < len(view.exercises) or UNSET)

@@ -15,7 +15,7 @@ from twisted.web.server import Request
 
 from cluster.api.exercises import SUBMISSION_BYTES_MAX
 from cluster.api.gradebook import CourseView
-from cluster.api.problem_codes import RECEIPT
+from cluster.api.receipts import RECEIPT
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from cluster.gateway.store.engine import Engine, Execute
@@ -52,6 +52,16 @@ def count_work(execute: Execute, selection: Selection) -> dict[int, Work]:
         " (SELECT count(*) FROM drafts WHERE student = students.id) FROM students WHERE {}"
     )
     return {student: Work(*counts) for student, *counts in selection.execute(execute, query).fetchall()}
+
+
+def list_ids_with_work(execute: Execute, selections: Iterable[Selection]) -> list[set[str]]:
+    """Return for each selection the ids of the students who have an attempt or a grade."""
+    query = (
+        "SELECT external FROM students WHERE {}"
+        " AND (grade_points IS NOT NULL OR EXISTS (SELECT 1 FROM attempts WHERE student = students.id))"
+    )
+    cursors = [selection.execute(execute, query) for selection in selections]
+    return [{external for (external,) in cursor} for cursor in cursors]
 
 
 def list_outside_ids(execute: Execute, course: CourseRecord) -> set[str]:
