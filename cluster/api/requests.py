@@ -66,7 +66,8 @@ def encode_fields(given: msgspec.Struct | Mapping[str, Any]) -> dict[str, Any]:
     fields = {name: _encode_value(name, value) for name, value in fields.items()}
     if isinstance(tests := fields.get("unit_tests"), dict):
         protected = tests.get("protected", "files" in tests and fields.get("trace", False) is False)
-        if protected is not False:  # the last release's gateways protect only on request, and less by default
+        # A client can't recognise a gateway of 0.10.0, which protects only on request, and less by default.
+        if protected is not False:
             tests |= {"protected": protected, "strict": True}
     return fields
 

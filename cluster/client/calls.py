@@ -15,7 +15,6 @@ from urllib.parse import quote, urlencode
 import msgspec
 
 from cluster.api.interactive import CONNECT, Start
-from cluster.api.problem_codes import find_code
 from cluster.api.schemas import (
     BatchAnswer,
     DeletedFiles,
@@ -286,7 +285,7 @@ def steps_with_jars(call: Call[T] | Steps[T]) -> Steps[T]:
             # A batch has a problem for each program. Their keys make it safe to send all of them again.
             answers = response if isinstance(response, tuple) else ()
             problems = [each.problem for each in answers if each.problem]
-            if not any(_lacks_jar(find_code(each.code, each.detail), call) for each in problems):
+            if not any(_lacks_jar(each.code, call) for each in problems):
                 break
         yield from upload_jars(call.jars, call.headers)
     else:

@@ -47,7 +47,7 @@ JSON = "application/json"
 KEY_BYTES = 16
 
 _NEWEST_OF_RUNTIMES = "preparations"
-"""A field that all supported gateways send, and no others."""
+"""A field that all supported gateways send. Release 0.11.0 added none, so gateways of 0.10.0 pass too."""
 
 _OUTSIDE_HEADER = re.compile(r"[^\t -~]")
 

@@ -7,7 +7,6 @@ from http import HTTPStatus
 
 import msgspec
 
-from cluster.api.problem_codes import find_code
 from cluster.api.schemas import Problem, ProgramResult
 from cluster.errors import RETRYABLE, ClusterError, Refused, Rejected, RemoteProtocolError, Unavailable
 
@@ -84,7 +83,7 @@ def problem_error(problem: Problem, retry_after_s: float = 1.0) -> ClusterError:
     """Return the exception for a gateway's problem."""
     status = problem.status
     detail = problem.detail
-    code = find_code(problem.code, detail)
+    code = problem.code
     if status == HTTPStatus.GATEWAY_TIMEOUT and problem.result is not None:
         return Unfinished(detail, problem.result)
     if status in UNAVAILABLE:

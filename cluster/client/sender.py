@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 from msgspec.structs import replace
 
 from cluster.api.interactive import CONNECT
-from cluster.api.problem_codes import RECEIPT
+from cluster.api.receipts import RECEIPT
 from cluster.api.steps import StepLoop
 from cluster.client.calls import PATIENCE_S, Call, Steps, steps_with_jars
 from cluster.client.encoding import decode_response

@@ -1,4 +1,4 @@
-"""Reads a version of an exercise as any release encoded it. A command of 0.10.0 may send one at any time."""
+"""Reads a version of an exercise as any release encoded it. The last release's command may send one."""
 
 from __future__ import annotations
 

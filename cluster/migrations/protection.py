@@ -1,4 +1,4 @@
-"""Converts the protected tests of release 0.10.0 that are not strict, in its gateways' jobs."""
+"""Converts the protected tests of release 0.10.0 that are not strict, in the jobs that it has stored."""
 
 from __future__ import annotations
 

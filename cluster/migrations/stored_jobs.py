@@ -1,4 +1,4 @@
-"""Reads a pending job as any release stored it. A gateway of 0.10.0 may add one at any time."""
+"""Reads a pending job as any release stored it."""
 
 from __future__ import annotations
 

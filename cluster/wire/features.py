@@ -24,40 +24,6 @@ LARGE_INPUTS = "large-inputs"
 INTERACTIVE = "interactive"
 """The job's client sends input while it runs."""
 
-_NAMES_OF_LEVEL_10 = (
-    "assertions",
-    "java-options",
-    "runtimes",
-    "unit-tests",
-    "judging",
-    "uploads",
-    "support-files",
-    "werror",
-    "properties",
-    "jars",
-    "contest-judging",
-    "thread-stack",
-    "large-inputs",
-    "returned-files",
-    "interactive",
-    "queries",
-    "protected-tests",
-    "junit-options",
-    "uses",
-    "forbidden-stubs",
-    "strict-tests",
-    "traces",
-    "seeds",
-    "typed-input",
-    "display",
-    "link-checks",
-    "voter-changes",
-    "chunked-frames",
-    "express-slots",
-    "yields",
-)
-"""Nodes of 0.10.0 list these in place of a level, and look for them. Add none; level 12 can drop them."""
-
 _LEVEL_NAME = re.compile(r"level-([0-9]{1,4})")
 
 
@@ -66,19 +32,17 @@ def level_need(level: int) -> str:
     return f"level-{level}"
 
 
-_OWN_NAMES = (level_need(LEVEL), level_need(LEVEL - 1), UNIT_TESTS, JARS, LARGE_INPUTS, INTERACTIVE)
-
-FEATURES = tuple(dict.fromkeys((*_OWN_NAMES, *_NAMES_OF_LEVEL_10)))
+FEATURES = (level_need(LEVEL), level_need(LEVEL - 1), UNIT_TESTS, JARS, LARGE_INPUTS, INTERACTIVE)
 """All that a job may need of this release."""
 
 
 def check_release(features: Collection[str]) -> str:
     """Return the reason to refuse a node that lists these features; empty if its release is adjacent."""
     listed = (int(found[1]) for found in map(_LEVEL_NAME.fullmatch, features) if found)
-    level = max(listed, default=10 if "yields" in features else 0)
+    level = max(listed, default=0)
     if abs(level - LEVEL) <= 1:
         return ""
-    release = f"0.{level}" if level else "older than 0.10"
+    release = f"0.{level}" if level else "older than 0.11"
     return (
         f"its release is {release}, and this node's 0.{LEVEL}: update with all nodes stopped "
         "(docs/operate/update.md)"

@@ -56,13 +56,11 @@ class Offer(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         java: versions of its JDKs, such as `17.0.15`, its own default first; one for each feature release.
         libraries: sorted by name.
-        display: always set. A gateway of 0.10.0 offers dialogs and windows only then.
         missing_features: what its JDKs are known to lack.
     """
 
     java: Annotated[tuple[Version, ...], Meta(max_length=JDKS_MAX)] = ()
     libraries: Annotated[tuple[Library, ...], Meta(max_length=LIBRARIES_MAX)] = ()
-    display: bool = False
     missing_features: Annotated[tuple[MissingFeature, ...], Meta(max_length=MISSING_FEATURES_MAX)] = ()
 
 

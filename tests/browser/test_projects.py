@@ -251,7 +251,7 @@ def test_links_and_saved_text_of_release_0_2_1_open(browser, url):
     assert page.code() == "class Older { }"
 
 
-@pytest.fixture(params=["0.3.0", LAST])
+@pytest.fixture(params=["0.3.0", "0.10.0", LAST])
 def old_modules(request):
     """The URL of the JavaScript modules of an earlier release."""
     folder = source_of(RELEASES[request.param]) / "cluster/gateway/pages"

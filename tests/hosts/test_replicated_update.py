@@ -7,7 +7,7 @@ import pytest
 
 from cluster.client import Retry
 from cluster.version import __version__
-from tests.hosts.fleet import ansible, eventually
+from tests.hosts.fleet import ansible, eventually, read_owner_token
 from tests.hosts.replicated import find_holders, find_roles, wait_until_whole
 from tests.hosts.traffic import PORT
 from tests.releases.classroom import Classroom
@@ -29,7 +29,8 @@ def test_all_nodes_run_the_last_release(fleet):
 
 def test_update_fails_no_program_and_keeps_all_records(fleet, address, clients, tmp_path):
     """The clients of the store retry during the database's switchover. Those of `load` never retry."""
-    classroom = Classroom(f"http://{address.host}:{PORT}", tmp_path / "twice", ("flat", "hidden", "rules"))
+    url = f"http://{address.host}:{PORT}"
+    classroom = Classroom(url, tmp_path / "twice", ("flat", "hidden", "rules"), read_owner_token())
 
     with clients(), fleet.load():
         fleet.playbook("site")

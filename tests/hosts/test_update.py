@@ -8,7 +8,7 @@ from pathlib import Path
 
 from cluster.client import Retry
 from cluster.version import __version__
-from tests.hosts.fleet import HELLO, Fleet, ansible, eventually
+from tests.hosts.fleet import HELLO, Fleet, ansible, eventually, read_owner_token
 from tests.hosts.rolls import in_turn, releases
 from tests.releases.classroom import Classroom
 from tests.support.releases import LAST, RELEASES, has_changed_since, source_of
@@ -42,7 +42,7 @@ def test_a_rolling_update_from_the_last_release_loses_no_request_job_or_attempt(
     assert result["runs"][0]["value"] == f"Hello world! stored by {LAST}"
 
     url = f"http://{fleet.address(gateway)}:8888"
-    classroom = Classroom(url, tmp_path / "twice", ("flat", "hidden", "rules"))
+    classroom = Classroom(url, tmp_path / "twice", ("flat", "hidden", "rules"), read_owner_token())
 
     with fleet.load(others=[partial(classroom.submit_next, Retry(tries=1))]):
         fleet.playbook("provision")

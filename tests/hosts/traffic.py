@@ -20,7 +20,7 @@ from typing import Any
 
 import attrs
 
-from cluster.client import Client, Rejected
+from cluster.client import Client
 from tests.hosts.fleet import HELLO, eventually, read_owner_token
 
 PORT = 8888
@@ -44,13 +44,8 @@ class Address:
     give_up_s: float = GIVE_UP_S
 
     def connect_as_owner(self) -> Client:
-        """Return a teacher's client. A gateway of the last release needs no token, and refuses any."""
-        url = f"http://{self.host}:{PORT}"
-        try:
-            Client(url).exercises.list()
-        except Rejected:
-            return Client(url, token=read_owner_token())
-        return Client(url)
+        """Return a teacher's client."""
+        return Client(f"http://{self.host}:{PORT}", token=read_owner_token())
 
     def send(self, path: str, body: object = None, *, credential: str = "", key: str = "") -> Any:
         """Return the JSON of the first response that is no 429 or 503; it must be a success."""

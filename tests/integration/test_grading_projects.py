@@ -16,7 +16,7 @@ from cluster.projects import resolver
 from tests.releases.differential.release import start_release
 from tests.support.grading_files import made
 from tests.support.maven import offline_maven
-from tests.support.releases import LAST, RELEASES, source_of
+from tests.support.releases import RELEASES, source_of
 
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""
@@ -103,13 +103,13 @@ def test_a_data_file_that_fits_a_request_only_once_is_no_obstacle(arguments, tmp
 
 @pytest.fixture(scope="module")
 def earlier_gateway(tmp_path_factory):
-    """The last release's URL, since today's gateway refuses an earlier `grade` of unit tests."""
-    with start_release(LAST, tmp_path_factory.mktemp("earlier") / "cluster") as release:
+    """The URL of a gateway of 0.10.0. Later gateways refuse the `grade` of unit tests up to that release."""
+    with start_release("0.10.0", tmp_path_factory.mktemp("earlier") / "cluster") as release:
         yield release.url
 
 
 @pytest.mark.lengthy
-@pytest.mark.parametrize(("release", "cached"), [("0.2.1", "10"), ("0.3.0", "10"), (LAST, "0")])
+@pytest.mark.parametrize(("release", "cached"), [("0.2.1", "10"), ("0.3.0", "10"), ("0.10.0", "0")])
 def test_a_results_folder_of_an_earlier_release_opens_and_is_regraded(
     arguments, earlier_gateway, tmp_path, release, cached
 ):

@@ -170,7 +170,7 @@ def test_a_gateway_runs_the_jobs_that_the_other_release_has_stored(cluster, stor
 @pytest.mark.lengthy
 def test_a_release_that_is_too_old_is_refused_as_worker_and_as_leader(tmp_path):
     source_of(RELEASES[TOO_OLD])
-    reason = f"its release is older than 0.10, and this node's 0.{LEVEL}: update with all nodes stopped"
+    reason = f"its release is older than 0.11, and this node's 0.{LEVEL}: update with all nodes stopped"
     with live_cluster(tmp_path / "c") as cluster:
         drain_all_but(cluster, {NEW, 2})
         eventually(lambda: cluster.leader() in {NEW, 2}, "a new node leads")

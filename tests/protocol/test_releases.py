@@ -77,7 +77,7 @@ def test_v2_leader_refuses_a_release_that_is_too_old_and_logs_each_node_once(mon
     world = World(3)
     world.run(5.0)
     assert not world.core(world.gateways[0]).work.is_welcomed
-    assert count_lines(world, f"refusing node {world.gateways[0]}: its release is older than 0.10") == 1
+    assert count_lines(world, f"refusing node {world.gateways[0]}: its release is older than 0.11") == 1
 
 
 def test_v2_node_refuses_a_leader_that_is_too_old_until_the_next_election(monkeypatch) -> None:
@@ -86,7 +86,7 @@ def test_v2_node_refuses_a_leader_that_is_too_old_until_the_next_election(monkey
     world.run(25.0)
     leader, gateway = world.leader(), world.gateways[0]
     assert not world.core(gateway).work.is_welcomed
-    assert count_lines(world, f"{gateway}: refusing leader {leader}: its release is older than 0.10") == 1
+    assert count_lines(world, f"{gateway}: refusing leader {leader}: its release is older than 0.11") == 1
     assert "update with all nodes stopped" in world.core(gateway).health.trouble
     monkeypatch.undo()
     world.crash(leader)

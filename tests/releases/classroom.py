@@ -5,20 +5,20 @@ import os
 import subprocess
 import sys
 
-from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.api.exercises import Enrolment
 from cluster.client import Client
 from cluster.client.exercises import Link, StudentClient
 from tests.releases.differential.courses import build_course
 from tests.support.releases import LAST, RELEASES, source_of
 
 
-def run_last_release(*arguments):
+def run_last_release(*arguments, token=None):
     """Run the last release's command, which must succeed, and return its output."""
     source = source_of(RELEASES[LAST])
     done = subprocess.run(
         [sys.executable, "-m", "cluster.cli", *map(str, arguments)],
         cwd=source,
-        env={**os.environ, "PYTHONPATH": str(source)},
+        env={**os.environ, "PYTHONPATH": str(source)} | ({"JAVACLUSTER_TOKEN": token} if token else {}),
         capture_output=True,
         text=True,
         timeout=600,
@@ -38,19 +38,14 @@ class Classroom:
     """An exercise with these features, and students with a right, a wrong and a broken solution.
 
     The last release publishes it and grades each student once. Later attempts must get the same points.
-    With the owner's `token`, the gateway is already today's, and today's client publishes.
+    A gateway on another host needs the owner's `token`.
     """
 
     def __init__(self, url, folder, features, token=None):
         self._url, self._client = url, Client(url, token=token)
         course = build_course(features)
         write_files(folder, course.files)
-        if token:
-            self._client.exercises.publish(
-                folder.name, self._client.prepare_exercise(folder)[0], RulesAsked()
-            )
-        else:
-            run_last_release("publish", f"--gateway={url}", f"--name={folder.name}", folder)
+        run_last_release("publish", f"--gateway={url}", f"--name={folder.name}", folder, token=token)
         self._exercise = self._client.exercises.find(folder.name).id
         self._solutions = course.students
         enrolled = self._client.exercises.enrol(self._exercise, map(Enrolment, self._solutions))

@@ -18,32 +18,17 @@ USES_CLIENT = re.compile(
     r"cluster\.client|examples/\w+\.py|javacluster (run|test|grade|publish|submit|runtimes)\b"
 )
 REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
-LISTS_JOBS = re.compile(r"curl(?=.*/v1/jobs\?label=)")
 END = "=== end of block ==="
 
-UPGRADE_STEPS = {
-    "docs/teach/exams.md": (
-        ("END\njavacluster grade exam", "END\njavacluster grade --unprotected exam"),
-        ("protected: true\nstrict: true\n", "protected: true\nstrict: true\non_forbidden: stub\n"),
-    )
-}
+UPGRADE_STEPS: dict[str, tuple[tuple[str, str], ...]] = {}
 """By page, the changelog's steps for today's command: a text, and what replaces its first occurrence."""
-
-WITHDRAWN = re.compile(r"^warning: .*(moodle\.csv replaces the grade|while hidden tests run)")
-"""Warnings whose cause is gone."""
-
-OUTDATED_COMMAND = "this command's grades could be wrong: update javacluster"
-"""The changelog's step for the release's own command, with which a page ends if it grades unit tests."""
 
 PRELUDE = r"""
 set -euo pipefail
 javacluster() {
   case "$1" in
     up) if [ $# != 1 ]; then PYTHONPATH=$TODAY command javacluster "$@"; fi ;;
-    run | test | runtimes) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
-    grade | publish)
-      JAVACLUSTER_TOKEN=${JAVACLUSTER_TOKEN:-$CLIENT_TOKEN} \
-        command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
+    run | test | runtimes | grade | publish) command javacluster "$1" $CLIENT_OPTIONS "${@:2}" ;;
     submit) command javacluster "$@" ;;
     new) if [ "$2" = examples ]; then rm -r examples; fi; PYTHONPATH=$TODAY command javacluster "$@" ;;
     *) PYTHONPATH=$TODAY command javacluster "$@" ;;
@@ -92,11 +77,7 @@ def run_page(page, cluster, work, *, old_client):
     steps = select_pages(old_client=old_client)[page]
     shutil.copytree(source / "examples", work / "examples")
     script = PRELUDE + "\n".join(_make_script(steps)).replace(":8888", f":{cluster.http_port}")
-    # The changelog's steps: a list needs the owner's token, and so does a client that can't find it.
-    script = LISTS_JOBS.sub(f"curl -H 'Authorization: Bearer {cluster.token}'", script)
-    if old_client:
-        script = script.replace("= Client(gateway)", f"= Client(gateway, token={cluster.token!r})")
-    else:
+    if not old_client:
         for text, replacement in UPGRADE_STEPS.get(page, ()):
             script = script.replace(text, replacement, 1)
     environment = {
@@ -107,7 +88,6 @@ def run_page(page, cluster, work, *, old_client):
         "PYTHONPATH": str(source if old_client else ROOT),
         # An old command is another machine's, so it does not read the cluster's directory.
         "CLIENT_OPTIONS": f"--gateway http://127.0.0.1:{cluster.http_port}" if old_client else "",
-        "CLIENT_TOKEN": cluster.token if old_client else "",
     }
     try:
         with (work / "output").open("w") as log:
@@ -129,9 +109,8 @@ def run_page(page, cluster, work, *, old_client):
         f"not printed: {line.strip()}"
         for (_, printed), part in zip(steps, parts[:-1], strict=False)
         for line in _find_missing(printed.replace(":8888", f":{cluster.http_port}"), part)
-        if old_client or not WITHDRAWN.match(line)
     ]
-    if len(parts) <= len(steps) and not (old_client and OUTDATED_COMMAND in parts[-1]):
+    if len(parts) <= len(steps):
         failures.append(f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}")
     return failures, output
 

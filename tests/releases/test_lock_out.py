@@ -7,31 +7,36 @@ import psycopg
 import pytest
 
 from cluster.api.exercises import Rules
-from cluster.errors import UpdateIncomplete
+from cluster.errors import StorageError, UpdateIncomplete
 from cluster.gateway.store.lanes import Lane
-from cluster.gateway.store.records import JobSpec, pack
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.published.version import decode_version, encode_version
-from cluster.wire.jobs import Program, Source, UnitTests
+from cluster.version import LEVEL
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
 from tests.support import postgres
 from tests.support.exam_world import PARTS, build_exam, locate
-from tests.support.exercise_world import build_version, describe_publication
+from tests.support.exercise_world import describe_publication
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.postgres_store import gateway_fixture, lanes_fixture, server_fixture  # noqa: F401 (fixtures)
-from tests.support.releases import LAST
+from tests.support.releases import LAST, RELEASES, TOO_OLD, source_of
 
 pytestmark = pytest.mark.exhaustive
 
 shared = pytest.mark.parametrize("database", [pytest.param("postgres", marks=postgres.needed)], indirect=True)
 
 IMPORTS = """from cluster.api.exercises import Rules
-from cluster.assessment.published.version import decode_version
-from cluster.exercises.store import exercises"""
+from cluster.teaching.scoring.published.version import decode_version
+from cluster.teaching.exercise_server.store import exercises"""
 OPENS = "engine = connect(); perform(engine); engine.close()"
 READS_PENALTY = "result = perform(engine, lambda: exercises.find(engine.execute, 'e').rules.late_penalty)"
-SETS_PENALTY = "perform(engine, lambda: exercises.set_rules(engine.execute, 'e', Rules(late_penalty=30)))"
-NEWER = "newer release (format 11"
+SETS_PENALTY = "perform(engine, lambda: exercises.set_rules(engine, 'e', Rules(late_penalty=30)))"
+NEWER = f"newer release (format {LEVEL}"
+TOO_NEW = f"newer release (format {LEVEL - 1}"
+"""The refusal by the release before the last."""
+STARTS_GATEWAY = """from cluster.gateway.store.postgres_reads import SessionPool, SnapshotEngine
+queue = connect()
+pool = SessionPool(ADDRESS, 1, lambda: queue._connection.losses)
+engine = SnapshotEngine(queue._connection.clone(), GatewaySettings(), "demo", pool)"""
 
 
 @pytest.fixture
@@ -71,7 +76,7 @@ def test_each_release_reads_the_rules_that_the_other_has_changed(database, last)
 
 
 @pytest.mark.parametrize("database", ["sqlite"], indirect=True)
-def test_the_last_release_reads_todays_encoding_of_its_versions_and_of_a_protected_job(database):
+def test_the_last_release_reads_todays_encoding_of_its_versions(database):
     database.load(HERE / f"{LAST}-sqlite.sql")
     with start_process(database) as last:
         last(IMPORTS)
@@ -80,21 +85,6 @@ def test_the_last_release_reads_todays_encoding_of_its_versions_and_of_a_protect
             todays = encode_version(attrs.evolve(version, rubric=attrs.evolve(version.rubric, warnings=())))
             new, old = (f"decode_version({data!r}).rubric.items" for data in (todays, stored))
             assert last(f"result = {new} == {old}") is True  # decoding adds protection, and keeps the tests
-        job = pack(JobSpec(Program((Source("", "x"),), unit_tests=UnitTests(protected=True))))
-        assert last(f"result = records.unpack_spec({job!r}).program.unit_tests.protected") is True
-
-
-@pytest.mark.parametrize("database", ["sqlite"], indirect=True)
-def test_the_last_release_refuses_a_version_whose_test_jars_it_would_give_to_submissions(last):
-    version = build_version()
-    assignment = attrs.evolve(version.rubric.assignment, jars={"cases.jar": b""})
-
-    def decode(**changes):
-        rubric = attrs.evolve(version.rubric, assignment=attrs.evolve(assignment, **changes))
-        return last(f"decode_version({encode_version(attrs.evolve(version, rubric=rubric))!r})")
-
-    assert decode() is None
-    assert "a newer release made it" in decode(test_jars=("cases.jar",))
 
 
 def test_the_last_release_is_locked_out_of_the_store_and_its_backups_until_an_earlier_one_is_restored(
@@ -122,14 +112,11 @@ def test_the_last_release_is_locked_out_of_the_store_and_its_backups_until_an_ea
 
 
 @shared
-def test_a_live_gateway_of_the_last_release_keeps_its_triggers_and_prevents_the_lock_out(database, last):
+def test_a_live_gateway_of_the_last_release_prevents_the_lock_out(database, last):
     assert last("engine = connect(); perform(engine)") is None
     with pytest.raises(UpdateIncomplete, match=r"gateway 9 runs the previous release.*update or stop it"):
         lock_out(database)
-    assert "mark_result" in database.describe_schema()
     assert last(f"{READS_PENALTY}; engine.close()") == 10
-    with database.transaction():
-        assert "mark_result" not in database.describe_schema()
     lock_out(database)
 
 
@@ -138,12 +125,11 @@ def test_a_live_gateway_of_the_last_release_keeps_its_triggers_and_prevents_the_
     ("kind", "work"),
     [
         ("PostgresEngine", "result = perform(engine)"),
-        ("ExercisesEngine", READS_PENALTY),
         ("ExercisesEngine", "perform(engine, lambda: engine.execute('UPDATE grades SET held = 1'))"),
     ],
-    ids=["lease", "read", "write"],
+    ids=["lease", "write"],
 )
-def test_a_session_that_checked_the_format_before_the_lock_out_can_do_nothing(database, last, kind, work):
+def test_a_session_that_checked_the_format_before_the_lock_out_can_write_nothing(database, last, kind, work):
     """Its gateway is starting, or was paused for longer than its lease."""
     checks = "engine._connection.connect(); engine._verify_session()"
     assert last(f"engine = connect({kind}); {checks}") is None
@@ -153,11 +139,20 @@ def test_a_session_that_checked_the_format_before_the_lock_out_can_do_nothing(da
 
 
 @shared
+def test_a_gateway_without_a_lease_reads_nothing_once_it_has_asked_for_one(database, last):
+    assert last(STARTS_GATEWAY) is None
+    assert last(f"queue._connection.connect(); queue._verify_session(); {READS_PENALTY}") == 10
+    lock_out(database)
+    assert last("perform(queue)").startswith("StorageError")
+    assert NEWER in last(READS_PENALTY)
+
+
+@shared
 def test_a_backup_delays_the_lock_out_and_blocks_no_other_work(database, last, lanes):
     assert last(OPENS) is None
     gateway = lanes()
     with psycopg.connect(database.address) as reader:
-        reader.execute("SELECT 1 FROM exercises")
+        reader.execute("LOCK javacluster, gateways, tallies IN ACCESS SHARE MODE")
         with pytest.raises(UpdateIncomplete, match="a backup"):
             gateway.do(Lane.EXERCISES, lambda store: store.engine.lock_out_last_release())
         gateway.do(Lane.EXERCISES, lambda store: exercises.set_rules(store.engine, "e", Rules()))
@@ -169,7 +164,7 @@ def test_a_backup_delays_the_lock_out_and_blocks_no_other_work(database, last, l
 @pytest.mark.parametrize(
     "settings", [{"sealed": True}, {"manual": PARTS}, None], ids=["seal", "parts", "comment"]
 )
-def test_a_seal_or_marks_get_409_beside_the_last_release_and_then_lock_it_out(database, gateway, settings):
+def test_a_seal_or_marks_lock_out_no_gateway_of_the_last_release(database, gateway, settings):
     world = GradebookWorld(gateway())
     world.solve(world.first, "v2=1")
     comment = {"revision": 0, "comments": [{"file": "Main.java", "line": 1, "text": "Good"}]}
@@ -178,12 +173,37 @@ def test_a_seal_or_marks_get_409_beside_the_last_release_and_then_lock_it_out(da
         request = ("POST", "/v1/exercises", "ann", describe_publication(version=build_exam(3, **settings)))
     with start_process(database) as last:
         assert last("engine = connect(); perform(engine)") is None
-        status, problem = world.call(*request)
-        assert (status, "update or stop it" in problem["detail"]) == (409, True)
-        assert (world.ask("GET")["version"], "marks" in world.ask("GET", locate(world.first, 1))) == (
-            2,
-            False,
-        )
-        last("engine.close()")
         assert world.call(*request)[0] == 200
-        assert NEWER in last(OPENS)
+        assert last(f"engine.close(); {OPENS}") is None
+
+
+@pytest.mark.parametrize("version", [TOO_OLD, LAST])
+def test_an_update_leaves_a_store_and_its_backup_to_the_last_release_and_to_no_earlier_one(
+    database, version, tmp_path
+):
+    """The store of `LAST` has marks and seals, for which that release has raised the format itself."""
+    database.load(HERE / f"{version}-{database.kind}.sql")
+    with database.transaction():
+        pass
+    database.back_up(tmp_path / "backup")
+    with start_process(database, source_of(RELEASES[TOO_OLD])) as earlier:
+        assert TOO_NEW in earlier(OPENS)
+        assert TOO_NEW in restore_with(earlier, database, tmp_path / "backup")
+    with start_process(database) as last:
+        assert last(OPENS) is None
+        assert restore_with(last, database, tmp_path / "backup") is None
+
+
+@shared
+def test_an_earlier_release_delays_the_update_while_it_has_a_lease_and_gets_none_afterwards(database):
+    with start_process(database, source_of(RELEASES[TOO_OLD])) as earlier:
+        assert earlier("engine = connect(); perform(engine)") is None
+        with pytest.raises(StorageError, match=r"gateway 9 .* all nodes stopped"), database.transaction():
+            pass
+        assert earlier("perform(engine)") is None
+
+        database.query("DELETE FROM gateways")  # as if it were paused for longer than its lease
+        with database.transaction():
+            pass
+        assert earlier("perform(engine)").startswith("StorageError")
+        assert TOO_NEW in earlier("perform(engine)")

@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 
 from cluster.gateway.store import postgres_schema
-from cluster.migrations.store import last_release, steps
+from cluster.migrations.store import steps
 from cluster.teaching.exercise_server.store import drafts, exercises
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
 from tests.support import postgres
@@ -27,7 +27,7 @@ STORES = [
     for dump in sorted(folder.glob("*-sqlite.sql"))
 ]
 
-CONVERTED = {("progress", "life"), ("exercises", "rules"), ("drafts", "compared"), *last_release.COLUMNS}
+CONVERTED = {("progress", "life"), ("exercises", "rules"), ("drafts", "compared"), *steps.UNUSED_COLUMNS}
 
 KILLS_ITSELF = """from cluster.migrations.store import steps
 def kill(execute, _found):
@@ -36,6 +36,7 @@ def kill(execute, _found):
     execute("SELECT * FROM jobs, progress").fetchall()
     os.kill(os.getpid(), signal.SIGKILL)
 steps.STEPS = (*steps.STEPS[:2], kill)
+steps.MARK = "migrated_never"  # so that even a current store is migrated
 perform(connect())"""
 
 
@@ -87,8 +88,7 @@ def test_a_migrated_database_has_the_schema_of_a_new_one(database, store):
     database.query("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
     database.load(store.with_name(f"{store.name}-postgres.sql"))
     open_store(database)
-    unused = tuple(f"{table} {column} " for table, column in last_release.COLUMNS)
-    assert [line for line in database.describe_schema() if not line.startswith(unused)] == new
+    assert database.describe_schema() == new
 
 
 @pytest.mark.parametrize("is_restored", [False, True])

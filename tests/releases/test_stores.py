@@ -23,6 +23,7 @@ from tests.releases.differential.courses import RIGHT, build_course
 from tests.releases.differential.release import Release
 from tests.releases.stores import (
     archive,
+    exams,
     inferred_fields,
     kept_files,
     output_files,
@@ -37,6 +38,7 @@ from tests.releases.stores.fields import list_fields
 from tests.releases.stores.record import (
     EXERCISES,
     FIRST_WITH_ARCHIVES,
+    FIRST_WITH_EXAMS,
     FIRST_WITH_INFERRED_FIELDS,
     FIRST_WITH_KEPT_FILES,
     FIRST_WITH_PUNCTUAL_DRAFTS,
@@ -57,6 +59,7 @@ DECODERS = {
     **dict.fromkeys(
         ("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"), "cluster.assessment.published.version"
     ),
+    "0.11.0": "cluster.teaching.scoring.published.version",
 }
 """The releases with a recorded store, and their modules with `decode_version`."""
 WITH_ARCHIVES = [version for version in DECODERS if is_at_least(version, FIRST_WITH_ARCHIVES)]
@@ -67,7 +70,7 @@ NEVER_STORED = (".rubric.environment.reports_uses = False", ".rubric.environment
 NEW_DEFAULTS = (".rubric.assignment.settings.on_forbidden = 'stub'",)
 """Defaults are not stored, so a stored version gets today's."""
 IDLE = "idle_program_earns_all"
-"""The only recorded exercise in which today's rules find a doubt."""
+"""The only recorded exercise in which today's rules find a doubt, unless its release has asked about it."""
 
 MAKE_DUE = """
 UPDATE attempts SET due = 0 WHERE due IS NOT NULL;
@@ -75,6 +78,7 @@ UPDATE grades SET due = 0, held = 0 WHERE due IS NOT NULL;
 """
 """The recorded times may be later than this host's clock."""
 MAKE_REGRADES_DUE = "UPDATE regrades SET due = 0 WHERE due IS NOT NULL;"
+RENEW_INVITATIONS = "UPDATE invitations SET expires = {now:.0f} + 3600;"
 RENEW_JOBS = "UPDATE jobs SET created = {now}; UPDATE jobs SET ended = {now} WHERE ended IS NOT NULL;"
 """Stored jobs expire after some hours."""
 
@@ -83,6 +87,10 @@ HELLO = 'class A { public static void main(String[] a) { System.out.print("hello
 
 def test_the_last_release_has_a_recorded_store():
     assert LAST in DECODERS
+
+
+def has_idle_doubt(version):
+    return not is_at_least(version, FIRST_WITH_EXAMS)
 
 
 def read_versions(version):
@@ -101,7 +109,7 @@ def test_stored_exercise_gets_todays_protection_unless_it_was_unprotected(versio
     assert not with_tests["classroom"].is_protected
     assert {
         name for name, each in rubrics.items() if list_doubts(each.warnings, each.assignment.settings)
-    } == {IDLE} & rubrics.keys()
+    } == ({IDLE} & rubrics.keys() if has_idle_doubt(version) else set())
     assert all(exercise_versions.upgrade_rubric(each) == each for each in rubrics.values())
 
 
@@ -124,6 +132,8 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         names.add(punctual_drafts.EXERCISE)
     if is_at_least(version, FIRST_WITH_KEPT_FILES):
         names.add(kept_files.EXERCISE)
+    if is_at_least(version, FIRST_WITH_EXAMS):
+        names.update(exams.EXERCISES)
     assert {name for name, _number in stored} == names
     done = subprocess.run(
         [sys.executable, "-P", HERE / "fields.py", DECODERS[version]],
@@ -138,7 +148,7 @@ def test_each_field_of_a_stored_exercise_has_the_value_that_its_release_read(ver
         lost = set(fields) - set(list_fields(decode_version(data)))
         lost = {line for line in lost if not line.startswith((*NEVER_STORED, *NEW_DEFAULTS))}
         dropped = {f".{each} = " for each in exercise_versions.DROPPED_FIELDS}
-        if name == (IDLE, 1):
+        if name == (IDLE, 1) and has_idle_doubt(version):
             dropped.add(".rubric.warnings has 0")
         assert {line for line in lost if not any(each in line for each in dropped)} == set(), name
 
@@ -167,7 +177,7 @@ def export_term(cluster, folder):
 
     def run(*arguments):
         result = CliRunner().invoke(main, [*map(str, arguments), f"--directory={cluster.directory}"])
-        assert result.exit_code == (78 if IDLE in arguments else 0), result.output
+        assert result.exit_code == (78 if {*arguments} & {*exams.EXERCISES} else 0), result.output
 
     for name in find_exercises(cluster):
         run("exercises", "export", name, folder / name)
@@ -227,6 +237,7 @@ class Restored:
     cluster: Live
     platform: LearningPlatform
     responses: list
+    version: str
 
     def check_forbidden_use(self):
         """Return the exercise and number of the student whose pending attempt has a forbidden use, if any.
@@ -241,7 +252,7 @@ class Restored:
         return f"{unit}.{number}" if details["attempts"][0]["status"] == "ungraded" else ""
 
     def check_responses(self):
-        idle = find_exercises(self.cluster).get(IDLE)
+        idle = has_idle_doubt(self.version) and find_exercises(self.cluster).get(IDLE)
         forbidden = self.check_forbidden_use()
         for recorded in self.responses:
             if forbidden and forbidden in (recorded["path"] + recorded["credential"]).replace(
@@ -276,8 +287,11 @@ def restore(version, store, folder, *, move=False):
             (HERE / f"{version}-{store}.{suffix}").read_text(encoding="utf-8").replace(PLATFORM, platform.url)
             for suffix in ("sql", "jsonl")
         )
-        renew_jobs = RENEW_JOBS.format(now=time.time())  # noqa: TID251 - the clock of the gateway
+        now = time.time()  # noqa: TID251 - the clock of the gateway
+        renew_jobs = RENEW_JOBS.format(now=now)
         changes = MAKE_DUE if version == WITHOUT_COURSES else MAKE_DUE + MAKE_REGRADES_DUE
+        if is_at_least(version, FIRST_WITH_EXAMS):
+            changes += RENEW_INVITATIONS.format(now=now)
         responses = [json.loads(line) for line in lines.splitlines()]
         platform.tool_keys = jwt.PyJWKSet.from_dict(responses[0]["body"])
         settings = {f"java.{name}": value for name, value in java_settings().items()}
@@ -301,7 +315,7 @@ def restore(version, store, folder, *, move=False):
             check_move(cluster, server, folder)
         traces.wait_for_traces(cluster)
         wait_for_results(cluster)
-        yield Restored(cluster, platform, responses)
+        yield Restored(cluster, platform, responses, version)
 
 
 def check_regrades(course):
@@ -419,7 +433,7 @@ def check_output_files(cluster):
         assert [attempt["points"] for attempt in attempts] == [points] * 3, kind
 
 
-def check_inferred_fields(cluster):
+def check_inferred_fields(cluster, version):
     """An attempt that was graded and one that was pending get the same points, unless it is in doubt."""
     exercises = find_exercises(cluster)
     for name in inferred_fields.EXERCISES:
@@ -427,7 +441,8 @@ def check_inferred_fields(cluster):
         credentials = {student["id"]: student["credential"] for student in students}
         for kind, points in inferred_fields.POINTS.items():
             attempts = ask(cluster, "GET", "/v1/student", credentials[kind])["attempts"]
-            assert [each["points"] for each in attempts] == [points, None if name == IDLE else points], name
+            later = None if name == IDLE and has_idle_doubt(version) else points
+            assert [each["points"] for each in attempts] == [points, later], name
 
 
 def check_punctual_draft(cluster):
@@ -451,6 +466,32 @@ def check_kept_files(cluster):
         wait_for_results(cluster)
         attempts = ask(cluster, "GET", "/v1/student", student["credential"])["attempts"]
         assert {attempt["points"] for attempt in attempts} == {kept_files.POINTS[student["id"]]}
+
+
+def check_exams(cluster):
+    """Marks count, the seal and the doubt hold until the teacher acts, and invitations can be revoked."""
+    exercises = find_exercises(cluster)
+    for name in exams.EXERCISES:
+        path = f"/v1/exercises/{exercises[name]}"
+        students = {each["id"]: each for each in ask(cluster, "GET", f"{path}/students")["students"]}
+        for student, points in exams.MARKS.items():
+            marks = ask(cluster, "GET", f"{path}/students/{students[student]['number']}/attempts/1")["marks"]
+            assert (marks["points"], marks["author"]) == (points, exams.INVITED)
+            assert [each.items() >= exams.COMMENT.items() for each in marks["comments"]] == [True]
+
+        def read_grade(student, students=students):
+            return ask(cluster, "GET", "/v1/student", students[student]["credential"])["grade"]
+
+        if name == exams.SEALED:
+            assert read_grade("ann") is None
+            ask(cluster, "PATCH", path, body={"release": term.PAST})
+        assert read_grade("ann")["points"] == exams.TEST_POINTS + sum(exams.MARKS["ann"].values())
+        assert read_grade("dee") is None
+
+    invitations = ask(cluster, "GET", "/v1/teacher/links")["invitations"]
+    assert [each["name"] for each in invitations] == [exams.INVITED] * len(exams.EXERCISES)
+    ask(cluster, "DELETE", f"/v1/teacher/links/{invitations[0]['id']}")
+    assert ask(cluster, "GET", "/v1/teacher/links")["invitations"] == invitations[1:]
 
 
 def check_pending_windows(cluster):
@@ -512,11 +553,13 @@ def test_a_store_keeps_its_records_and_its_pending_work_finishes(version, store,
             check_output_files(restored.cluster)
             check_pending_windows(restored.cluster)
         if is_at_least(version, FIRST_WITH_INFERRED_FIELDS):
-            check_inferred_fields(restored.cluster)
+            check_inferred_fields(restored.cluster, version)
         if is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS):
             check_punctual_draft(restored.cluster)
         if is_at_least(version, FIRST_WITH_KEPT_FILES):
             check_kept_files(restored.cluster)
+        if is_at_least(version, FIRST_WITH_EXAMS):
+            check_exams(restored.cluster)
 
 
 @pytest.mark.lengthy

@@ -174,7 +174,7 @@ def read_job(cluster, job):
 
 
 def check_contained(old, new, path="$"):
-    """Today's response may have further fields, and rounds times to microseconds."""
+    """Today's response may have further fields."""
     if isinstance(old, dict):
         for key, value in old.items():
             check_contained(value, new[key], f"{path}.{key}")
@@ -182,7 +182,7 @@ def check_contained(old, new, path="$"):
         for one, other in zip(old, new, strict=True):
             check_contained(one, other, f"{path}[]")
     else:
-        assert new == (pytest.approx(old, abs=1e-6) if isinstance(old, float) else old), path
+        assert new == old, path
 
 
 def check_store(cluster, requests, documents, pending):
@@ -211,6 +211,7 @@ def check_restoration(cluster):
 def prepare_grading(cluster, folder):
     """Write an assignment and a class, and return the arguments that grade them into `results`."""
     course = build_course(("maven", "hidden", "points", "protected"))
+    course.files["assignment.yml"] += "on_forbidden: stub\n"  # or else one student is in doubt
     write_files(folder / "task", course.files)
     for student, files in course.students.items():
         write_files(folder / "class" / student, files)
@@ -226,13 +227,10 @@ def read_points(results):
 def check_results_folder(grade, results, old_points):
     """Today's `grade` continues in the old folder, with the same points and no loss of a file."""
     files = set(results.rglob("*"))
-    with (results.parent / "task/assignment.yml").open("a") as settings:
-        settings.write("on_forbidden: stub\n")  # the changelog's step
     done = CliRunner().invoke(main, grade)
     assert done.exit_code == 0, done.output
     assert read_points(results) == old_points
-    assert {file.name for file in files if not file.exists()} == {"canvas.csv", "moodle.csv"}
-    assert {file.stem for file in results.glob("*.outdated")} == {"canvas.csv", "moodle.csv"}
+    assert [file for file in files if not file.exists()] == []
 
 
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgresql", marks=postgres.needed)])

@@ -24,7 +24,7 @@ TESTS_S = 0.5
 PROMPTS = 2
 
 COMPILATION = Compilation(main_class="Main")
-OFFER = Offer(java=("17.0.1",), display=True)
+OFFER = Offer(java=("17.0.1",))
 COMPLETIONS = tuple(CompletionCandidate(f"name{number}", "method", "(int) void") for number in range(20))
 
 

@@ -76,7 +76,7 @@ async def run_stored_job(submitter, waiter, source=SOURCE, **fields):
 
 
 def find_token(address):
-    """Return the owner's token of a gateway on this host; empty for one of the last release."""
+    """Return the owner's token of a gateway on this host."""
     return find_owner_token("http://{}:{}".format(*address))
 
 

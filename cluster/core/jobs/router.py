@@ -393,9 +393,7 @@ class JobRouter:
                 steps = self.executor.on_capacity_changed(event.slots, now)
             case RunnerOfferChanged() if self.executor is not None:
                 self.java = event.java
-                offer = msgspec.structs.replace(
-                    event.offer, java=event.offer.java or (event.java,), display=True
-                )
+                offer = msgspec.structs.replace(event.offer, java=event.offer.java or (event.java,))
                 steps = self.executor.on_offer_changed(offer)
             case RequestArrived() if self.client_requests is not None:
                 steps = self.client_requests.on_request(event, now)

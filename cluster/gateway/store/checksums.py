@@ -23,11 +23,12 @@ _SEALS = {
         *("students", "attempts", "submissions", "lti_key", "lti_nonces", "grades"),
     ),
     "later_seal": ("courses", "members", "offerings", "grade_changes", "outcomes", "drafts", "regrades"),
-    "third_seal": tuple(TABLES)[tuple(TABLES).index("regrades") + 1 :],
+    "third_seal": ("invitations",),
+    "fourth_seal": tuple(TABLES)[tuple(TABLES).index("invitations") + 1 :],
 }
 """The tables of each seal. Their order is part of the format of backups.
 
-The last release checks the first two seals against the tables that it knows, so newer tables have their own.
+The last release checks the first three seals against the tables that it knows, so newer ones have their own.
 """
 
 _JOB_BLOBS = {"orders": "ended IS NULL", "endings": "ended IS NOT NULL AND deleted = 0"}
@@ -87,12 +88,12 @@ def add_seal(database: Connection) -> None:
     The last release restores no unknown table into PostgreSQL, so a backup has these only if they have rows.
     """
     with database:
-        for table in filter(partial(has_table, database), _SEALS["third_seal"]):
+        for table in filter(partial(has_table, database), _SEALS["fourth_seal"]):
             if not database.execute(f"SELECT 1 FROM {table} LIMIT 1").fetchall():  # noqa: S608 (constants)
                 database.execute(f"DROP TABLE {table}")
         for seal, tables in _SEALS.items():
             database.execute(f"DROP TABLE IF EXISTS {seal}")
-            if seal == "third_seal" and not any(has_table(database, table) for table in tables):
+            if seal == "fourth_seal" and not any(has_table(database, table) for table in tables):
                 continue
             database.execute(f"CREATE TABLE {seal} (life INTEGER NOT NULL, sha256 BLOB NOT NULL)")
             digest = _hash_tables(database, tables)

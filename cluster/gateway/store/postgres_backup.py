@@ -36,9 +36,9 @@ from cluster.gateway.store.tables import (
     quote,
     read_tables,
 )
-from cluster.migrations.store import last_release
 from cluster.migrations.store import sqlite as sqlite_migration
 from cluster.migrations.store.postgres import migrate, read_format, reset_format
+from cluster.migrations.store.steps import UNUSED_COLUMNS
 
 REPLACED_FILE = "database.sqlite"
 """The name of the backup of what a restore has replaced."""
@@ -181,7 +181,7 @@ def restore(
 
 
 def _find_unknown(found: Mapping[str, Iterable[str]], known: Mapping[str, Iterable[str]]) -> list[str]:
-    return [name for name in find_unknown(found, known) if tuple(name.split(".")) not in last_release.COLUMNS]
+    return [name for name in find_unknown(found, known) if tuple(name.split(".")) not in UNUSED_COLUMNS]
 
 
 def _begin_alone(database: Database) -> None:

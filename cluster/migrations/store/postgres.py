@@ -16,36 +16,23 @@ _HAS_TABLES = "SELECT 1 FROM pg_class WHERE oid = to_regclass('javacluster')"
 _NAMES = "unnest(?::text[]) AS name"
 _RELATIONS = f"SELECT name FROM {_NAMES} WHERE to_regclass(name) IS NOT NULL"  # noqa: S608 (constant)
 _COLUMNS = f"SELECT name, attname FROM {_NAMES} JOIN pg_attribute ON attrelid = to_regclass(name)"  # noqa: S608 (constant)
-_FUNCTIONS = f"SELECT name FROM {_NAMES} WHERE to_regproc(name) IS NOT NULL"  # noqa: S608 (constant)
 _FOREIGN_KEYS = (
     f"SELECT name, attname FROM {_NAMES} JOIN pg_constraint ON conrelid = to_regclass(name)"  # noqa: S608 (constant)
     " JOIN pg_attribute ON attrelid = conrelid AND attnum = conkey[1] WHERE contype = 'f'"
 )
 _OLDER_GATEWAYS = "SELECT node FROM gateways WHERE level < ? ORDER BY node"
+_LIVE_OLDER_GATEWAYS = (
+    "SELECT node FROM gateways WHERE level < ? AND until > extract(epoch FROM clock_timestamp())"
+    " ORDER BY node"
+)
 
 _SINCE_0_5_0 = "courses, members, offerings, grade_changes, outcomes, drafts, regrades"
 
 _OBSOLETE_INDEXES = ("tallies_by_version", "later_kinds_by_version")
 """They prevent heap-only updates, so each update visits all row versions that a backup keeps alive."""
 
-_DROP_TRIGGERS = f"DROP FUNCTION IF EXISTS {', '.join(last_release.TRIGGERS)} CASCADE"
-
-_FENCES = {"gateways": f"level >= {LEVEL}", "tallies": f"kind <> 'commit' OR size >= {LEVEL}"}
-"""Conditions that the last release violates with each new lease, and with each change of exercises."""
-
-_LOCK_OUT = (
-    _DROP_TRIGGERS,
-    *(f"ALTER TABLE {table} DROP IF EXISTS {column}" for table, column in last_release.COLUMNS),
-    *(
-        f"ALTER TABLE {table} ADD CONSTRAINT fence CHECK ({rule}) NOT VALID"
-        for table, rule in _FENCES.items()
-    ),
-    f"UPDATE javacluster SET format = {LEVEL}, oldest = {LEVEL}",  # noqa: S608 (constant)
-)
-"""A gateway checks the format only in a new session, and one that is starting or was paused has no lease.
-
-Its open sessions can then neither write (`_FENCES`) nor read an exercise (`COLUMNS`). An error ends them.
-"""
+_FENCES = {"gateways": "level >= {}", "tallies": "kind <> 'commit' OR size >= {}"}
+"""Conditions that a release below some level violates with each new lease, and each change of exercises."""
 
 _UNLESS_BUSY = (
     "DO $$ BEGIN SET LOCAL lock_timeout = '500ms'; {};"
@@ -75,12 +62,14 @@ def read_format(execute: Execute, cluster: str) -> int:
 
 def is_current(execute: Execute, cluster: str) -> bool:
     """Whether `migrate` has nothing to do. This needs no lock; it raises as `read_format` does."""
-    return bool(read_format(execute, cluster)) and steps.is_current(TABLES, _read_catalog(execute))
+    has_format = read_format(execute, cluster) >= last_release.FORMAT
+    return has_format and steps.is_current(TABLES, _read_catalog(execute))
 
 
 def migrate(execute: Execute, cluster: str) -> None:
     """Create or migrate the tables, in the caller's transaction, which holds the lock of the whole store."""
-    is_new = not read_format(execute, cluster)
+    found = read_format(execute, cluster)
+    is_new = not found
     if not is_new and ("students", "is_stale") not in _read_catalog(execute).columns:
         # A dump of release 0.4.0 may have replaced the other tables, and the students to whom these refer.
         execute(f"DROP TABLE IF EXISTS {_SINCE_0_5_0}")
@@ -88,18 +77,13 @@ def migrate(execute: Execute, cluster: str) -> None:
     _add_foreign_keys(execute)
     if is_new:
         execute("INSERT INTO javacluster VALUES (?, 0, 0, 0)", (cluster,))
-    # The last release would create tables again that a lower `format` lacks.
-    execute("UPDATE javacluster SET format = ?, oldest = ? WHERE format < ?", (last_release.FORMAT,) * 3)
+    if found < last_release.FORMAT:
+        _lock_out_earlier_releases(execute)
 
 
 def list_leftovers(execute: Execute) -> list[str]:
     """Return the statements that drop what is unused."""
-    indexes = execute(_RELATIONS, (list(_OBSOLETE_INDEXES),))
-    triggers = execute(_FUNCTIONS, (list(last_release.TRIGGERS),))
-    statements = [f"DROP INDEX {name}" for (name,) in indexes]
-    if not execute(_OLDER_GATEWAYS, (LEVEL,)).fetchall():
-        statements += [f"DROP FUNCTION {name} CASCADE" for (name,) in triggers]
-    return statements
+    return [f"DROP INDEX {name}" for (name,) in execute(_RELATIONS, (list(_OBSOLETE_INDEXES),))]
 
 
 def is_locked_out(execute: Execute) -> bool:
@@ -116,7 +100,7 @@ def lock_out(execute: Execute) -> None:
             f"gateway {', '.join(nodes)} runs the previous release, which would misread this: "
             "update or stop it, and try again"
         )
-    execute(_UNLESS_BUSY.format("; ".join(_LOCK_OUT)))
+    execute(_UNLESS_BUSY.format("; ".join(_list_format_changes(LEVEL))))
     if not is_locked_out(execute):
         raise UpdateIncomplete(
             "this needs a change of the database, which a backup or an export delays: try again later"
@@ -124,13 +108,36 @@ def lock_out(execute: Execute) -> None:
 
 
 def reset_format(execute: Execute, number: int) -> None:
-    """Give a database that no gateway uses the format of the backup that is about to replace its rows."""
-    execute(_DROP_TRIGGERS)
-    for table in _FENCES:
-        execute(f"ALTER TABLE {table} DROP CONSTRAINT IF EXISTS fence")
-    execute("UPDATE javacluster SET format = ?, oldest = ?", (number, number))
-    for statement in _LOCK_OUT if number >= LEVEL else ():
+    """Give the database this format, such as that of the backup that is about to replace its rows."""
+    for statement in _list_format_changes(number):
         execute(statement)
+
+
+def _list_format_changes(number: int) -> list[str]:
+    """Return the statements that give the database a format, and fence the releases that refuse it.
+
+    A gateway checks the format only in a new session, and one that is starting or was paused has no lease.
+    The fences refuse its writes. Each such error makes it open new sessions, also for its reads.
+    """
+    fences = [
+        f"ALTER TABLE {table} DROP CONSTRAINT IF EXISTS fence,"
+        f" ADD CONSTRAINT fence CHECK ({rule.format(number)}) NOT VALID"
+        for table, rule in _FENCES.items()
+    ]
+    return [*fences, f"UPDATE javacluster SET format = {number}, oldest = {number}"]  # noqa: S608 (a number)
+
+
+def _lock_out_earlier_releases(execute: Execute) -> None:
+    """Give the database the last release's format, and drop what only the releases before it used."""
+    if nodes := [str(node) for (node,) in execute(_LIVE_OLDER_GATEWAYS, (last_release.FORMAT,))]:
+        raise StorageError(
+            f"gateway {', '.join(nodes)} uses the database of jobs with a release before "
+            f"0.{last_release.FORMAT}: update with all nodes stopped (docs/operate/update.md)"
+        )
+    execute(f"DROP FUNCTION IF EXISTS {', '.join(steps.UNUSED_TRIGGERS)} CASCADE")
+    for table, column in steps.UNUSED_COLUMNS:
+        execute(f"ALTER TABLE {table} DROP IF EXISTS {column}")
+    reset_format(execute, last_release.FORMAT)
 
 
 def _read_catalog(execute: Execute) -> Catalog:

@@ -11,18 +11,18 @@ _COLUMNS = (
     " JOIN pragma_table_info(tables.name) AS columns WHERE tables.type = 'table'"
 )
 _NAMES = "SELECT name FROM sqlite_master WHERE type = ?"
-_LATE_RULES = "SELECT 1 FROM exercises WHERE late_rules IS NOT NULL LIMIT 1"
+
+_FIRST_FORMAT_OF_COPIES = 3
+"""A copy has today's tables, which the releases of lower formats would try to create again."""
 
 
 def migrate(execute: Execute) -> None:
     """Create or migrate the tables, in the caller's transaction. A current store is only read."""
     found = Catalog(set(execute(_COLUMNS)), {name for (name,) in execute(_NAMES, ("index",))})
-    triggers = [name for (name,) in execute(_NAMES, ("trigger",)) if name in last_release.TRIGGERS]
-    has_late_rules = ("exercises", "late_rules") in found.columns and execute(_LATE_RULES).fetchall()
-    if steps.is_current(TABLES, found) and not triggers and not has_late_rules:  # both are the last release's
+    if steps.is_current(TABLES, found) and read_format(execute) >= last_release.FORMAT:
         return
-    for name in triggers:
-        execute(f"DROP TRIGGER {name}")
+    for name in steps.UNUSED_TRIGGERS:
+        execute(f"DROP TRIGGER IF EXISTS {name}")
     steps.migrate(execute, TABLES, found)
     execute(f"PRAGMA application_id = {APPLICATION}")
     raise_format(execute, last_release.FORMAT)
@@ -43,4 +43,4 @@ def prepare_copy(execute: Execute, number: int) -> None:
     """Let a new store take the rows of an unmigrated database of this format, and be migrated later."""
     execute("ALTER TABLE exercises ADD COLUMN late_rules BLOB")
     execute(f"DROP INDEX {steps.MARK}")
-    raise_format(execute, number)
+    execute(f"PRAGMA user_version = {max(number, _FIRST_FORMAT_OF_COPIES)}")

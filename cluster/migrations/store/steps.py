@@ -12,6 +12,22 @@ from cluster.gateway.store.schema import Table
 Execute = Callable[..., Any]
 """See `Engine.execute`."""
 
+UNUSED_COLUMNS = (("exercises", "late_rules"), ("students", "is_corrected"))
+"""Columns of the releases up to 0.10.0. They remain in SQLite files, and so in backups."""
+
+UNUSED_TRIGGERS = (
+    "mark_result",
+    "mark_rules",
+    "keep_corrected_grade",
+    "keep_pinned_version",
+    "delete_offerings",
+    "delete_grade_changes",
+    "delete_outcomes",
+    "delete_drafts",
+    "delete_regrades",
+)
+"""Triggers of the releases up to 0.10.0, which a migration drops."""
+
 _RESAVE_S = 30
 
 
@@ -55,7 +71,7 @@ STEPS = (_add_progress, _merge_late_rules, _compare_drafts, _clear_timeouts)
 """Each migration runs all of them, in this order. A step gets the catalog from before the migration."""
 
 MARK = f"migrated_{len(STEPS)}"
-"""An empty index, which shows that the steps have run. Release 0.10.0 refuses a backup with a new table."""
+"""An empty index, which shows that the steps have run. The last release refuses a backup with a new table."""
 
 
 def is_current(tables: Mapping[str, Table], found: Catalog) -> bool:

@@ -12,7 +12,7 @@ from cluster.api.authoring import AUTHORING
 from cluster.api.drafts import DRAFT
 from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, RUN
 from cluster.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
-from cluster.api.problem_codes import RECEIPT
+from cluster.api.receipts import RECEIPT
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply

@@ -33,13 +33,16 @@ _FILES = {
     "converts_output": {"1.out": "Größe 4\n".encode("cp1252"), "2.out": "Größe 10\n".encode("cp1252")},
     "idle_program_earns_all": {"1.out": "", "2.out": ""},
 }
+_CONFIRMATIONS = {"idle_program_earns_all": {"assignment.yml": "confirmed: [doing nothing passes 1 2]\n"}}
+"""A release that has doubts publishes these exercises only with an answer."""
 
 
-def fill_inferred_fields(release, work):
+def fill_inferred_fields(release, work, *, has_doubts):
     """Publish the exercises, and submit for a student of each kind. Return their credentials by both."""
     credentials = {}
     for name, files in _FILES.items():
-        exercise = publish_folder(release, work / name, files | {"1.in": "2\n", "2.in": "5\n"}, [])
+        answers = _CONFIRMATIONS.get(name, {}) if has_doubts else {}
+        exercise = publish_folder(release, work / name, files | answers | {"1.in": "2\n", "2.in": "5\n"}, [])
         body = {"students": [{"id": kind} for kind in POINTS]}
         enrolled = ask(release.cluster, "POST", f"/v1/exercises/{exercise}/students", body=body)
         credentials |= {(name, student["id"]): student["credential"] for student in enrolled["students"]}

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from tests.releases.differential.courses import build_course
 from tests.releases.differential.release import start_release
-from tests.releases.stores import kept_files
+from tests.releases.stores import exams, kept_files
 from tests.releases.stores.archive import fill_archive
 from tests.releases.stores.calls import call, publish_folder, submit, wait_for_results
 from tests.releases.stores.inferred_fields import fill_inferred_fields, submit_inferred_fields
@@ -56,6 +56,8 @@ FIRST_WITH_WINDOWS = "0.7.0"
 FIRST_WITH_INFERRED_FIELDS = "0.8.0"
 FIRST_WITH_PUNCTUAL_DRAFTS = "0.9.0"
 FIRST_WITH_KEPT_FILES = "0.10.0"
+FIRST_WITH_EXAMS = "0.11.0"
+"""The first release with seals, marks, doubts and invitations."""
 
 
 class UnavailablePlatform(LearningPlatform):
@@ -92,13 +94,17 @@ def fill(version, release, platform, work):
     has_inferred_fields = is_at_least(version, FIRST_WITH_INFERRED_FIELDS)
     has_punctual_drafts = is_at_least(version, FIRST_WITH_PUNCTUAL_DRAFTS)
     has_kept_files = is_at_least(version, FIRST_WITH_KEPT_FILES)
+    has_exams = is_at_least(version, FIRST_WITH_EXAMS)
+    exam_credentials = exams.fill_exams(release, work) if has_exams else {}
     kept_credentials = kept_files.fill_kept_files(release, work) if has_kept_files else {}
     draft_credentials = [fill_punctual_draft(release, work)] if has_punctual_drafts else []
     term, course_credentials = fill_term(release, platform, work) if has_courses else (None, [])
     archive_credentials = fill_archive(release, work) if has_archives else []
     output_credentials = fill_output_tests(release, work) if has_archives else {}
     file_credentials = fill_output_files(release, work) if has_windows else {}
-    inferred_credentials = fill_inferred_fields(release, work) if has_inferred_fields else {}
+    inferred_credentials = (
+        fill_inferred_fields(release, work, has_doubts=has_exams) if has_inferred_fields else {}
+    )
     published = {name: publish(release, work, name) for name in EXERCISES}
     for _exercise, students, files in published.values():
         submit(cluster, students[0]["credential"], files["bob"])
@@ -126,6 +132,8 @@ def fill(version, release, platform, work):
         kept_files.submit_until_timeout(cluster, kept_credentials["sleeping"])
 
     release.operate("kill", "1")
+    if has_exams:
+        exams.submit_sealed_attempt(cluster, exam_credentials)
     if has_kept_files:
         submit(cluster, kept_credentials["right"], {"Calc.java": kept_files.SOURCES["right"]})
     if has_archives:
@@ -146,6 +154,7 @@ def fill(version, release, platform, work):
     credentials += inferred_credentials.values()
     credentials += draft_credentials
     credentials += kept_credentials.values()
+    credentials += exam_credentials.values()
     return [*credentials, *course_credentials, *archive_credentials, *output_credentials.values()]
 
 

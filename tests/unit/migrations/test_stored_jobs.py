@@ -39,6 +39,6 @@ def test_a_stored_job_runs_with_the_defaults_of_its_release(release, options, as
     assert (program.options.assertions, program.sharing) == (assertions, sharing)
 
 
-@pytest.mark.parametrize("release", ["0.4.0", LAST])
+@pytest.mark.parametrize("release", ["0.4.0", "0.10.0", LAST])
 def test_a_stored_job_keeps_its_protection(release):
     assert unpack_spec(store_with(release, tests="protected=True")).program.unit_tests.protected

@@ -40,8 +40,8 @@ def test_an_adjacent_level_is_accepted(level):
 @pytest.mark.parametrize(
     ("features", "release"),
     [
-        ((), "older than 0.10"),
-        (("express-slots", "level-", "level-x"), "older than 0.10"),
+        ((), "older than 0.11"),
+        (("yields", "level-", "level-x"), "older than 0.11"),
         ((level_need(LEVEL - 2),), f"0.{LEVEL - 2}"),
         (("yields", level_need(LEVEL + 1), level_need(LEVEL + 2)), f"0.{LEVEL + 2}"),
     ],

@@ -12,8 +12,17 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
+from cluster.version import LEVEL
 from cluster.wire import codec
-from cluster.wire.features import FEATURES, check_release
+from cluster.wire.features import (
+    FEATURES,
+    INTERACTIVE,
+    JARS,
+    LARGE_INPUTS,
+    UNIT_TESTS,
+    check_release,
+    level_need,
+)
 from tests.support.messages import DATAGRAMS, FRAMES
 from tests.support.releases import LAST, RELEASES, source_of
 
@@ -81,7 +90,7 @@ def test_the_last_release_reads_each_message_of_this_one() -> None:
     assert read == [known(fields_of(message), theirs) for message, theirs in zip(sent, read, strict=True)]
 
 
-def test_the_last_release_is_accepted_and_finds_each_feature_that_it_looks_for() -> None:
+def test_the_last_release_is_accepted_and_finds_each_feature_that_its_jobs_need() -> None:
     theirs = next(row["fields"]["features"] for row in RECORDED["frames"] if row["kind"] == "Hello")
     assert check_release(theirs) == ""
-    assert set(theirs) <= set(FEATURES)
+    assert {level_need(LEVEL - 1), UNIT_TESTS, JARS, LARGE_INPUTS, INTERACTIVE} <= {*theirs} & {*FEATURES}

@@ -6,7 +6,7 @@ from functools import partial
 
 from cluster.api.authoring import FOLDER_DRAFT_ID
 from cluster.api.exercises import ID_DIGITS
-from cluster.api.problem_codes import RECEIPT
+from cluster.api.receipts import RECEIPT
 from cluster.gateway.auth.audience import TOKENS, Audience, describe_bearer
 from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response
 from cluster.gateway.routes.route import route

@@ -122,7 +122,7 @@ def _match_numbers(
         if (record := free.pop(each.number, None)) is None:
             raise invalid(f"$.students[{at}].number", "no student has this number, or it is repeated")
         entry = Entry(each.id, each.name.strip())
-        # The last release's `links` sends `id_column`, and a `number` that nobody confirmed for a new name.
+        # With `id_column`, a `number` may come from the ID alone, so it does not confirm a new name.
         if (
             asked.id_column
             and not each.rename

@@ -62,7 +62,6 @@ def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked)
     changed = attrs.evolve(student, marks={**student.marks, number: marks})
     if len(msgspec.json.encode(changed.marks)) > MARKS_BYTES_MAX:
         raise TooLarge(f"the comments for one student may have {MARKS_BYTES_MAX} bytes: remove some")
-    scope.engine.lock_out_last_release()  # it would delete the marks with its next change for this student
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
         raise QuotaFull
     marked = ", ".join(name for name in parts if points.get(name) != earlier.points.get(name))

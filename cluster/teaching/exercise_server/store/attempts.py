@@ -432,7 +432,7 @@ def measure_backlog(execute: Execute, now: float) -> tuple[int, float]:
 
 
 def read_doubt(points: float | None, tries: int) -> DoubtState | msgspec.UnsetType:
-    """Return the state that `DOUBT_MARKS` gives. A regrade by the last release leaves the mark."""
+    """Return the state that `DOUBT_MARKS` gives. A regrade by release 0.10.0 has left the mark."""
     marked = (state for state, mark in DOUBT_MARKS.items() if mark == tries and points is None)
     return next(marked, msgspec.UNSET)
 

@@ -16,7 +16,6 @@ import msgspec
 from cluster.api.exercises import ID_DIGITS, STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
-from cluster.migrations.store.last_release import FORGET_LATE_RULES
 from cluster.teaching.exercise_server.store.quota import has_room
 
 OVERHEAD = 1024
@@ -131,7 +130,7 @@ class StudentRecord:
         platform, context: the learning platform and its course; for a class list, only `context` is set, to
             its course, if it has one.
         external: the id in the class list, or on the platform.
-        generation: part of each credential. It is random, because the last release may give a student's
+        generation: part of each credential. It is random, because releases up to 0.10.0 gave a student's
             `id` out again; a revocation replaces it.
         manual_max: the exercise's maximum when the manual points were set.
         marks: by the numbers of the attempts.
@@ -263,8 +262,6 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     if not has_room(engine, record.tenant, growth):
         return False
     version = record.newest
-    if version.needs_release:
-        engine.lock_out_last_release()
     execute(f"DELETE FROM versions WHERE {unused}", (record.id,))  # noqa: S608 (constants)
     columns = version.title, version.number, version.points_max, int(version.protected)
     further = _BesideRules(version.manual, version.seal, version.is_weighted)
@@ -291,8 +288,6 @@ def set_rules(engine: Engine, exercise: str, rules: Rules) -> None:
     for (stored,) in engine.execute("SELECT rules FROM exercises WHERE id = ?", (exercise,)).fetchall():
         encoded = _encode_together(rules, msgspec.json.decode(stored, type=_BesideRules))
         engine.execute("UPDATE exercises SET rules = ? WHERE id = ?", (encoded, exercise))
-    if engine.is_shared:
-        engine.execute(FORGET_LATE_RULES)
 
 
 def pin(execute: Execute, exercise: str, version: VersionRecord | None) -> None:

@@ -118,7 +118,7 @@ class Policy:
         files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
         trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
-        # Without `strict`, a gateway of the last release lets a submission call a reference solution.
+        # Without `strict`, a gateway takes this for the job of an outdated command, and refuses it.
         return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted, strict=True)
 
     def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:

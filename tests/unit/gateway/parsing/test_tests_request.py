@@ -15,8 +15,6 @@ from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, RETURNED_BYTES, S
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.openapi import document
 from cluster.limits import HIGHEST, Limits
-from cluster.version import LEVEL
-from cluster.wire.features import level_need, list_needs
 from cluster.wire.jobs import (
     Comparison,
     DataFile,
@@ -116,17 +114,16 @@ def test_separate_tests_are_protected_except_in_a_trace_and_trust_their_interfac
     ("asked", "secret"),
     [({}, None), ({"secret_files": ["d"]}, ("d",)), ({"secret_files": []}, ()), ({"protected": False}, ())],
 )
-def test_secret_files_need_a_worker_of_this_release(asked: dict[str, Any], secret: object) -> None:
+def test_the_request_chooses_the_secret_files(asked: dict[str, Any], secret: object) -> None:
     test = 'class T { @org.junit.Test public void t() { new FileReader("d"); } }'
     program = read(unit_tests={"files": {"T.java": test, "d": "x"}, **asked})
     assert program.unit_tests.secret_files == secret
-    assert (level_need(LEVEL) in list_needs(program)) is (secret != ())
 
 
-def test_data_files_that_no_test_can_read_need_no_worker_of_this_release() -> None:
+def test_data_files_that_no_test_can_read_are_not_secret() -> None:
     test = 'class T { @org.junit.Test public void t() { Calc.load("d"); } }'
     program = read(unit_tests={"files": {"T.java": test, "d": "x"}})
-    assert level_need(LEVEL) not in list_needs(program)
+    assert program.unit_tests.secret_files == ()
 
 
 def test_secret_file_that_the_tests_lack_is_refused() -> None:

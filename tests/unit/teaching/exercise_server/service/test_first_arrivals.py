@@ -17,7 +17,7 @@ from twisted.internet.defer import execute, fail
 from twisted.internet.task import Clock
 
 from cluster.api.exercises import ATTEMPTS
-from cluster.api.problem_codes import RECEIPT
+from cluster.api.receipts import RECEIPT
 from cluster.cli import main
 from cluster.client import transport
 from cluster.client.calls import Call
