@@ -11,7 +11,16 @@ import msgspec
 from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.doubts import Answer
-from cluster.api.exercises import STUDENTS_MAX, Enrolment, Exercise, Name, PublicFile, RulesAsked, Text
+from cluster.api.exercises import (
+    STUDENTS_MAX,
+    Enrolment,
+    Exercise,
+    Name,
+    PartNames,
+    PublicFile,
+    RulesAsked,
+    Text,
+)
 from cluster.api.schemas import END, Asked
 from cluster.limits import MIB
 
@@ -161,7 +170,7 @@ class FolderPublication(Asked, frozen=True):
     Attributes:
         revision: empty for a new exercise. Otherwise the exercise's `id`, a dot, and the number of the
             version that was the newest when the editing began. If it does not match, the status is 409.
-        rules, course, course_id: as in a `Publication`.
+        rules, course, course_id, parts: as in a `Publication`.
         dry_run: check the folder and respond as for the publication, but store nothing.
     """
 
@@ -172,6 +181,7 @@ class FolderPublication(Asked, frozen=True):
     course: Name | UnsetType = UNSET
     course_id: Name | UnsetType = UNSET
     dry_run: bool = False
+    parts: PartNames | UnsetType = UNSET
 
 
 class CheckedTest(msgspec.Struct, frozen=True):

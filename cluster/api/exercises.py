@@ -124,6 +124,8 @@ CONTENT_REQUESTS = 3
 
 UPLOADS_MAX = 100
 
+PartNames = Annotated[dict[Name, Name | None], Meta(max_length=1000)]
+
 
 class Publication(Asked, frozen=True):
     """A new exercise, or a new version of your exercise with this name.
@@ -136,6 +138,10 @@ class Publication(Asked, frozen=True):
             all courses that are not archived get the version.
         dry_run: respond as for the publication, with its warnings and changed grades, but store nothing.
         course_id: in place of `course`, a course that has the exercise already, such as a platform's.
+        parts: the new name of parts that a person marks, by their old one; null confirms a removal. It is
+            needed only for a `ChangedPart` with `needs_answer`, which otherwise causes a 409.
+        parts_version: `parts` is ignored unless this version is the newest, so that a repeated request does
+            not swap two names back.
     """
 
     name: Name
@@ -145,6 +151,8 @@ class Publication(Asked, frozen=True):
     course: Name | UnsetType = UNSET
     dry_run: bool | UnsetType = UNSET
     course_id: Name | UnsetType = UNSET
+    parts: PartNames | UnsetType = UNSET
+    parts_version: Annotated[int, Meta(ge=0)] | UnsetType = UNSET
 
 
 class Score(msgspec.Struct, frozen=True):
@@ -173,6 +181,23 @@ class ChangedGrade(msgspec.Struct, frozen=True):
     before: Score | None
     after: Score | None
     effect: Effect
+
+
+class ChangedPart(msgspec.Struct, frozen=True):
+    """A part that has marks, and that a publication renames or removes.
+
+    Attributes:
+        students: the number of those who have marks for it.
+        new_name: null if it is removed, or if it needs an answer.
+        needs_answer: the `parts` of the publication must name it. Until then, a preview treats it as removed.
+        candidates: the parts of the new version that no other part has become.
+    """
+
+    name: str
+    students: int
+    new_name: str | None
+    needs_answer: bool
+    candidates: tuple[str, ...]
 
 
 class ExerciseCourse(msgspec.Struct, frozen=True):
@@ -222,6 +247,7 @@ class Exercise(msgspec.Struct, frozen=True):
         manual: the parts that a person marks, with their maximums, which `points_max` includes.
         needs_release: true if it has such parts or sealed tests; see `Rules`.
         unmarked: the students who wait for marks. These three are absent if they do not apply.
+        changed_parts: present only after a publication or its dry run, if there are any.
     """
 
     id: str
@@ -247,6 +273,7 @@ class Exercise(msgspec.Struct, frozen=True):
     manual: dict[str, float] | UnsetType = UNSET
     needs_release: bool | UnsetType = UNSET
     unmarked: int | UnsetType = UNSET
+    changed_parts: tuple[ChangedPart, ...] | UnsetType = UNSET
 
 
 class ExerciseList(msgspec.Struct, frozen=True):
@@ -370,6 +397,9 @@ class Student(msgspec.Struct, frozen=True):
             penalty, for its tests and for each marked part.
         marked_attempt: present while the attempt that counts is unmarked, and this other one has marks.
         sealed: true while the student and the platform do not get the grade; otherwise absent.
+        outdated: true if a regrade could change the grade, because other tests have graded an attempt.
+        awaits_regrade: true while exports leave that grade empty: until you apply the regrade, or keep the
+            old points. Both are absent if they do not apply.
     """
 
     number: int
@@ -401,6 +431,8 @@ class Student(msgspec.Struct, frozen=True):
     marks: dict[str, float] | UnsetType = UNSET
     marked_attempt: int | UnsetType = UNSET
     sealed: bool | UnsetType = UNSET
+    outdated: bool | UnsetType = UNSET
+    awaits_regrade: bool | UnsetType = UNSET
 
     @property
     def accepted_attempts(self) -> int:
@@ -426,6 +458,8 @@ class Student(msgspec.Struct, frozen=True):
             remarks.append(f"unmarked: {' and '.join(self.unmarked)}")
         if self.marked_attempt:
             remarks.append(f"attempt {self.marked_attempt} was marked, but attempt {self.counted} counts now")
+        if self.outdated:
+            remarks.append("waits for the regrade" if self.awaits_regrade else "graded by an older version")
         if self.unsubmitted:
             remarks.append("draft not submitted")
         if self.undelivered:
@@ -579,6 +613,7 @@ class _AttemptState(msgspec.Struct, frozen=True, kw_only=True):
     late: bool = False
     accepted: bool | UnsetType = UNSET
     doubt: DoubtState | UnsetType = UNSET
+    after_penalty: float | UnsetType = UNSET
     sealed: bool | UnsetType = UNSET
 
 
@@ -590,6 +625,7 @@ class AttemptSummary(_AttemptState, frozen=True):
         version: that of the exercise by which it is graded.
         status: `ungraded` attempts give no grade. One without `points_max` uses no attempt.
         points: without the penalty for late work.
+        after_penalty: these points with the penalty; absent if none applies.
         kept: the points before a regrade, if they were higher and still count.
         returned: the teacher has given this attempt back, so it does not count towards the limit.
         late: it was submitted after the student's deadline.
@@ -632,6 +668,7 @@ class Marks(msgspec.Struct, frozen=True):
     Attributes:
         points, maximums: those of each marked part. The points follow a change of the maximum.
         revision: counts the changes, from 1. `author` made the last one, at `time`.
+        authors: who has given each part its points; absent or incomplete for marks from release 0.11.0.
     """
 
     points: dict[str, float]
@@ -640,6 +677,7 @@ class Marks(msgspec.Struct, frozen=True):
     revision: int
     author: str
     time: datetime
+    authors: dict[str, str] | UnsetType = UNSET
 
 
 class Attempt(AttemptSummary, frozen=True):
@@ -648,12 +686,14 @@ class Attempt(AttemptSummary, frozen=True):
     Attributes:
         timeout: present only while it is pending, from its first timeout on.
         marks: present if it has any. Its student gets them once the grade is complete and released.
+        marks_after_penalty: the points of `marks` with the penalty for late work; absent if none applies.
     """
 
     result: AttemptResult | None = None
     submission: SubmittedFiles | None = None
     timeout: AttemptTimeout | UnsetType = UNSET
     marks: Marks | UnsetType = UNSET
+    marks_after_penalty: dict[str, float] | UnsetType = UNSET
 
 
 class PublicFile(msgspec.Struct, frozen=True):

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeVar
 from urllib.parse import quote
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from cluster.api.authoring import KeptFiles
 from cluster.api.class_changes import ClassChange, Erasure
@@ -119,6 +120,7 @@ class Exercises(TeacherCalls):
         course: str = "",
         course_id: str = "",
         dry_run: bool = False,
+        parts: Mapping[str, str | None] | None = None,
     ) -> Exercise:
         """Store a new exercise, or a new version of the named exercise; see `Client.prepare_exercise`.
 
@@ -127,6 +129,8 @@ class Exercises(TeacherCalls):
                 keep their versions.
             course_id: in place of `course`, a course that has the exercise, such as a platform's.
             dry_run: only return the result, with its `warnings` and `changed_grades`.
+            parts: the new names of parts that a person marks, by their old ones; None removes a part. A dry
+                run lists in `changed_parts` those that need such an answer.
         """
         from cluster.teaching.scoring.published.version import encode_version  # other calls don't need it
 
@@ -145,6 +149,8 @@ class Exercises(TeacherCalls):
             asked = Publication(
                 name, first, rules, (*hashes,), course or UNSET, dry_run or UNSET, course_id or UNSET
             )
+            if parts and (earlier := self.find(name)):
+                asked = replace(asked, parts=dict(parts), parts_version=earlier.version)
             return self._call("POST", EXERCISES, Exercise, asked)
         finally:
             for digest in hashes:  # they have the hidden tests, and would outlast the exercise's deletion
@@ -265,11 +271,11 @@ class Exercises(TeacherCalls):
         return self._call("GET", _locate_regrade(exercise, course), Regrade)
 
     def apply_regrade(self, exercise: str, confirmation: RegradeConfirmation, course: str = "") -> Regrade:
-        """Store the new points, and send them to the learning platform."""
+        """Store the new points and send them to the platform, or with `keep_old` keep the old points."""
         return self._call("PATCH", _locate_regrade(exercise, course), Regrade, confirmation)
 
     def discard_regrade(self, exercise: str, course: str = "") -> Regrade:
-        """Discard the results of a regrade that are not yet applied."""
+        """Discard the results of a regrade that are not yet applied. Outdated grades keep waiting for one."""
         return self._call("DELETE", _locate_regrade(exercise, course), Regrade)
 
     def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S, name: str = "") -> TeacherLink:

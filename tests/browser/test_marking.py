@@ -11,8 +11,10 @@ import pytest
 from selenium.webdriver.common.keys import Keys
 
 from cluster.api.gradebook import LineCommentAsked, MarksAsked
+from cluster.cli.exercises.version_options import read_kept_files
 from cluster.client import Client
 from cluster.client.exercises import StudentClient
+from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.browser.authors import AuthorPage
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.browser.students import HOSTILE, Class
@@ -185,7 +187,89 @@ def test_a_marker_loses_nothing_and_is_told_of_another_marker_and_another_attemp
     page.click("Show attempt 2")
     page.wait_for("#advice", "Attempt 1 was marked, but attempt 2 counts now.")
     assert page.violations() == []
-    page.click("Copy its points")
+    page.click("Copy its marks")
     page.wait_for("#marking", "Not saved")
+    assert page.texts("#line-comments p") == ["Theirs"]
     page.click("All students")
     page.until(lambda: page.column("Grade")[:1] == ["61 / 100"], "leaving has saved the marks")
+
+
+def give_marks(group, student, *comments, **points):
+    asked = MarksAsked(0, points, tuple(LineCommentAsked("Account.java", *each) for each in comments), "Max")
+    group.client.exercises.mark(group.exercise, group.students[student].number, 1, asked)
+
+
+def test_the_editor_renames_swaps_and_removes_marked_parts_and_only_a_removal_asks(browser, url, folder):
+    version = Client(url.rstrip("/")).prepare_exercise(folder)[0]
+    group = Class.create(url, keep_folder(version, read_kept_files(folder, has_options=False)), NAMES)
+    submit(group, "ann", SOLUTION)
+    give_marks(group, "ann", Design=18, Style=8.5)
+    page = AuthorPage.start(browser, url)
+    page.click(group.name)
+    page.get("#rates button").click()
+    page.click("Edit")
+    page.select("Grading")
+
+    def publish(first, second):
+        page.type("#marked-parts li:first-child input", first)
+        page.type("#marked-parts li:last-child input", second)
+        page.publish()
+        page.click("Close")
+        return group.details("ann").student.marks
+
+    assert publish("Style", "Layout") == {"Style": 18, "Layout": 8.5}
+    assert publish("Layout", "Style") == {"Layout": 18, "Style": 8.5}
+    page.get("#marked-parts li:last-child button").click()
+    page.click("Add a part")
+    page.press("Code style", Keys.TAB, "5")
+    page.click("Publish")
+    page.click("Continue")
+    page.wait_for("dialog [role=alert]", "Style")
+    assert page.violations() == []
+    page.choose("#field-part-0", "Remove it: its marks no longer count")
+    page.click("Continue")
+    page.click("Publish now")
+    page.wait_for("dialog h2", "is published")
+    assert group.details("ann").student.marks == {"Layout": 18}
+
+
+def test_a_step_of_marking_reads_only_a_few_students_and_skips_those_of_other_markers(browser, url, folder):
+    (folder / "assignment.yml").write_text("manual: {constructor: 2, Tests: 3}")
+    group = create_exam(url, folder)
+    submit(group, "cy", SOLUTION)
+    page = group.open(browser)
+    assert (page.column("constructor")[0], page.column("Tests (marked)")[0]) == ("–", "–")  # noqa: RUF001 (the page's dash)
+    page.click("Mark")
+    wait_for_sheet(page, "Ann Lee")
+    give_marks(group, "bob", (1, "Theirs"), constructor=1, Tests=1)
+    page.press("1", Keys.TAB, "2", Keys.TAB, "4", Keys.TAB, "Mine", Keys.ENTER)
+    page.click("Edit this comment")
+    page.get(".cm-line:nth-child(2)").click()
+    browser.execute_script("performance.clearResourceTimings()")
+    page.click("Save and next unmarked")
+    wait_for_sheet(page, "Cy Roe")
+    page.wait_for("#suggestions", "MineTheirs")
+    routes = browser.execute_script("return performance.getEntriesByType('resource').map(each => each.name)")
+    assert [
+        each for each in routes if "/v1/" in each and "/students/" not in each and "students=" not in each
+    ] == []
+    (comment,) = group.client.exercises.attempt(
+        group.exercise, group.students["ann"].number, 1
+    ).marks.comments
+    assert comment.line == 4
+
+
+@pytest.mark.lengthy
+def test_a_comments_link_shows_the_marked_code_if_the_editor_has_other_code(browser, url, folder):
+    (folder / "assignment.yml").write_text("title: Bank")
+    group = create_exam(url, folder)
+    give_marks(group, "ann", (4, "Good"))
+    own = ExercisePage.open(browser, group.link("ann"))
+    own.click("Results")
+    own.click("Restore this code")
+    own.click("Account.java:4")
+    assert (own.cursor_line()[1].strip(), own.all(".excerpt mark")) == ("public int balance() {", [])
+    own.paste(f"// Another line\n{SOLUTION}")
+    own.click("Account.java:4")
+    own.wait_for(".excerpt mark", "public int balance() {")
+    assert own.violations() == []

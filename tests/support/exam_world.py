@@ -21,11 +21,12 @@ def build_exam(number, visibilities=(), **settings):
     return create_version(attrs.evolve(rubric, assignment=assignment, items=tuple(items)), 4, "")
 
 
-def publish_exam(world, visibilities=(), rules=None, course=None, **settings):
+def publish_exam(world, visibilities=(), rules=None, course=None, parts=None, **settings):
     world.version += 1
     publication = describe_publication(
         version=build_exam(world.version, visibilities, **settings), **rules or {}
     )
+    publication |= {"parts": parts} if parts else {}
     return world.ask("POST", "/v1/exercises", publication | ({"course": course} if course else {}))
 
 

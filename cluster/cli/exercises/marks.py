@@ -54,13 +54,14 @@ def mark(
     address = target.exercise.id, found.number, found.counted
     earlier = target.exercises.attempt(*address).marks
     given = earlier.points if earlier else {}
+    authors = (earlier and earlier.authors) or {}
     changed = [
-        f"{name}={number(points)}" for name, points in given.items() if parts.get(name, points) != points
+        f"{authors.get(name, 'someone')} has saved {name}={number(points)}"
+        for name, points in given.items()
+        if parts.get(name, points) != points
     ]
-    if earlier and changed and not replace:
-        raise ConfigError(
-            shown(f"{earlier.author} has saved {' '.join(changed)}: to change that, pass --replace")
-        )
+    if changed and not replace:
+        raise ConfigError(shown(f"{', and '.join(changed)}: to change that, pass --replace"))
     asked = MarksAsked(earlier.revision if earlier else 0, parts, author=author or UNSET)
     marked = target.exercises.mark(*address, asked)
     click.echo(shown(f"Marked attempt {found.counted} of {target.name_student(found)}"))

@@ -15,6 +15,7 @@ import click
 from cluster.api.exercises import Exercise, ExerciseCourse, Rules, RulesAsked
 from cluster.api.gradebook import Task
 from cluster.cli.assignment_files import announce_assignment, pass_source
+from cluster.cli.exercises.part_questions import parse_parts, part_option, publish_with_parts
 from cluster.cli.exercises.rule_options import format_link, list_changes, print_exercise, rule_options
 from cluster.cli.exercises.tables import count_changed_grades, print_preview
 from cluster.cli.exercises.targets import check_course_name, connect, select_course
@@ -72,6 +73,7 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
     help="Run the checks, and list what students would see and what would change, but publish nothing.",
 )
 @click.option("--yes", is_flag=True, help="Let another task replace one that has attempts or kept files.")
+@part_option
 @json_option
 @click.argument("assignment", type=click.Path(path_type=Path, exists=True))
 @pass_source
@@ -81,6 +83,7 @@ def publish(
     name: str | None,
     course: str | None,
     show: tuple[str, ...],
+    part_texts: tuple[str, ...],
     assignment: Path,
     source: Path,
     *,
@@ -128,8 +131,9 @@ def publish(
         print_advice(cluster.advise_time_limit(grade))
     print_warnings(name_origin(warnings, source, assignment))
     changes = list_changes(rules)
+    parts = parse_parts(part_texts, version.rubric.assignment.settings.manual)
     if dry_run:
-        previewed = _preview(cluster.exercises, name, version, changes, selected)
+        previewed = _preview(cluster.exercises, name, version, changes, selected, parts)
         print_json({"link": None, "exercise": previewed, **_describe_version(version)})
         return
     earlier = cluster.exercises.find(name)
@@ -140,7 +144,8 @@ def publish(
             raise ConfigError(shown(f"nothing was published: to replace {name}, pass --yes"))
         click.confirm(shown(f"Replace {name}?"), abort=True, err=True)
     asked = RulesAsked(**changes)
-    exercise = cluster.exercises.publish(name, version, asked, course=selected.name, course_id=selected.id)
+    send = partial(cluster.exercises.publish, name, version, asked, course=selected.name, course_id=selected.id)
+    exercise = publish_with_parts(send, parts)
     _report(exercise, is_dry_run=False)
     print_exercise(url, exercise)
     print_json({"link": format_link(url, exercise), "exercise": exercise, **_describe_version(version)})
@@ -220,7 +225,12 @@ def _select_course(cluster: Client, exercise: str, text: str | None) -> _CourseN
 
 
 def _preview(
-    cluster: Exercises, name: str, version: Version, changes: dict[str, Any], course: _CourseName
+    cluster: Exercises,
+    name: str,
+    version: Version,
+    changes: dict[str, Any],
+    course: _CourseName,
+    parts: dict[str, str | None],
 ) -> Exercise | None:
     """Print what publishing would change, and return the gateway's preview if it has one.
 
@@ -230,8 +240,9 @@ def _preview(
         earlier = cluster.find(name)
         if earlier:
             _warn_of_replacement(cluster, earlier, course, version)
+            asked = RulesAsked(**changes)
             exercise = cluster.publish(
-                name, version, RulesAsked(**changes), course=course.name, course_id=course.id, dry_run=True
+                name, version, asked, course=course.name, course_id=course.id, dry_run=True, parts=parts
             )
             _report(exercise, is_dry_run=True)
             return exercise

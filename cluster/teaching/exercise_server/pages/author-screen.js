@@ -11,6 +11,7 @@ import { FolderPoints } from "./folder-points.js";
 import { Conflict, FolderPublisher } from "./folder-publisher.js";
 import { formatError } from "./grade-notes.js";
 import { drawState } from "./grades.js";
+import { askAboutParts, omitIfEmpty } from "./part-questions.js";
 import { baseName, bytesOf, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
 import { GatewayError, hasStatus } from "./requests.js";
@@ -415,8 +416,11 @@ export class AuthorScreen {
     await this.#check();
   }
 
-  /** @param {string} [replaced] the revision of another's version that the teacher wants to replace */
-  async #check(replaced) {
+  /**
+   * @param {string} [replaced] the revision of another's version that the teacher wants to replace
+   * @param {import("./part-questions.js").PartNames} [answers] about marked parts
+   */
+  async #check(replaced, answers) {
     const draft = this.#draft;
     const emptyCall = findEmptyCall(draft);
     if (emptyCall)
@@ -424,7 +428,7 @@ export class AuthorScreen {
     this.#showCheck({ kind: "running" }, "Checking.");
     await this.#settle();
     const [edits, origin] = [draft.edits, draft.state.origin];
-    const result = await this.#publisher.check(replaced);
+    const result = await this.#publisher.check(replaced, omitIfEmpty({ ...draft.partNames, ...answers }));
     const { report } = result;
     this.#offerWithheld(report);
     if (origin && !draft.state.origin)
@@ -474,13 +478,14 @@ export class AuthorScreen {
     this.#code.leave();
     // Students may have worked since the check of a new version, and its preview has their grades.
     if (draft.state.origin || !this.#checked) await this.#check(replaced);
+    const parts = await this.#settleParts(replaced);
     const checked = this.#checked;
-    if (!checked || !this.#report.isConnected) return;
+    if (!parts || !checked || !this.#report.isConnected) return;
     this.#update({ side: "report" });
     /** A conflict closes the dialog, which would cover its buttons.
      * @param {{name: string}} fields */
     const send = (fields) =>
-      this.#publisher.publish(fields, replaced).catch((error) => {
+      this.#publisher.publish({ ...fields, parts: omitIfEmpty(parts) }, replaced).catch((error) => {
         if (error instanceof Conflict) return error;
         throw error;
       });
@@ -491,8 +496,21 @@ export class AuthorScreen {
     if (!published) return;
     const { exercise, revision } = published;
     await draft.finish({ id: exercise.id, name: exercise.name, revision });
+    if (this.#view.tab === "points") this.#fillEditor(); // its rows remember the published names of the parts
     if (this.#report.isConnected) this.#owner.show(draft, this);
     showLinks(this.#owner, exercise, `${exercise.title} is published`);
+  }
+
+  /** Return the `parts` of a publication; null if the teacher cancels. Only a dialog confirms a removal.
+   * @param {string} [replaced] */
+  async #settleParts(replaced) {
+    const renamed = Object.entries(this.#draft.partNames).filter(([, name]) => name !== null);
+    const unsettled =
+      this.#checked?.exercise.changed_parts?.filter(({ new_name }) => new_name === null) ?? [];
+    const isAsked = unsettled.length > 0 && this.#report.isConnected;
+    const answers = isAsked ? await askAboutParts(this.#owner.page.root, unsettled) : {};
+    if (answers && isAsked) await this.#check(replaced, answers); // the preview depends on the answers
+    return answers && { ...Object.fromEntries(renamed), ...answers };
   }
 
   async #compare() {

@@ -18,6 +18,7 @@ export class CommentBox {
   #matches = [];
   /** The file in which the line was chosen. The marker may look at another one while writing. */
   #file = "";
+  #isEditing = false;
   #line = el("input", { id: "comment-line", type: "text", inputmode: "numeric", autocomplete: "off" });
   #text = el("textarea", { id: "comment-text", rows: 1, maxlength: TEXT_MAX, placeholder: "Comment" });
   #suggestions = el("div", { id: "suggestions", role: "group", "aria-label": "Earlier comments" });
@@ -55,6 +56,11 @@ export class CommentBox {
     return this.#text.value.trim() !== "";
   }
 
+  /** Whether the comment that is being written has its place, so that a stray click must not move it. */
+  get isPlaced() {
+    return this.hasText && (this.#isEditing || this.#line.value !== "");
+  }
+
   /** @param {string[]} texts */
   offer(texts) {
     this.#earlier = [...new Set([...texts, ...this.#earlier])];
@@ -67,6 +73,7 @@ export class CommentBox {
     this.#line.value = line ? String(line) : "";
     this.#showLine();
     if (text === undefined) return;
+    this.#isEditing = this.hasText ? this.#isEditing : text !== "";
     this.#text.value ||= text;
     this.#text.focus();
   }
@@ -75,13 +82,14 @@ export class CommentBox {
    * @returns {import("./marks.js").LineComment} */
   take() {
     const typed = this.#line.value.trim();
-    const file = typed ? this.#file : this.#viewer.fileName;
+    const file = typed || this.#isEditing ? this.#file : this.#viewer.fileName;
     if (!Object.hasOwn(this.#files, file)) throw new Error("only a text file of this attempt takes comments");
     const { length } = splitLines(this.#files[file]);
     if (!/^\d*$/.test(typed) || Number(typed) > length)
       throw new Error(`Line: ${file} has ${length} lines. Leave the field empty for the whole file`);
     const text = this.#text.value.trim();
     this.#text.value = "";
+    this.#isEditing = false;
     this.begin(0);
     this.offer([text]);
     return { file, line: Number(typed), text };

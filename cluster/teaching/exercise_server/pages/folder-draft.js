@@ -18,6 +18,8 @@ import { formatSize, keepBytes } from "./text.js";
  * @property {Record<string, any>} values the keys of assignment.yml
  * @property {Record<string, unknown>} changes those that are not in the file's text yet
  * @property {string | null} parsed the text from which `values` come
+ * @property {Record<string, string | null>} [partNames] the new names of the parts that the fields have renamed, by
+ *   their published names; null for a removed part
  * @property {string | null} heading the statement's first one; null before the first preview
  */
 
@@ -239,6 +241,26 @@ export class FolderDraft extends EventTarget {
     this.changed();
   }
 
+  /** The renames and removals of marked parts, without those that an edit of assignment.yml's text has outdated. */
+  get partNames() {
+    const parts = Object.keys(this.state.values.manual ?? {});
+    const entries = Object.entries(this.state.partNames ?? {});
+    const isTaken = new Set(entries.map(([, name]) => name));
+    return Object.fromEntries(
+      entries.filter(([old, name]) =>
+        name === null ? !parts.includes(old) || isTaken.has(old) : parts.includes(name),
+      ),
+    );
+  }
+
+  /** Swapping two names may leave assignment.yml as it was, so this is an edit of its own.
+   * @param {Record<string, string | null>} names */
+  setPartNames(names) {
+    if (JSON.stringify(names) === JSON.stringify(this.state.partNames ?? {})) return;
+    this.state.partNames = names;
+    this.changed();
+  }
+
   /** Set the title. A heading that has been the title follows it, or students would see both.
    * @param {string} title */
   setTitle(title) {
@@ -333,6 +355,7 @@ export class FolderDraft extends EventTarget {
   async finish(origin) {
     this.isUnfinished = false;
     this.state.origin = origin;
+    this.state.partNames = {};
     await this.saver.remove(origin.id).catch(() => {});
     this.dispatchEvent(new Event("change"));
   }

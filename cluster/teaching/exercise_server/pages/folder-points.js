@@ -5,6 +5,7 @@ import { labelField } from "./forms.js";
 import { escapePattern, listRows } from "./test-rows.js";
 
 /** @typedef {import("./folder-draft.js").FolderDraft} FolderDraft */
+/** @typedef {[name: string, points: unknown, publishedName: string]} PartRow */
 
 /** Other text is passed on, so that Check refuses it. With three decimals, a comma may separate thousands.
  * @param {string} text */
@@ -91,8 +92,21 @@ export class FolderPoints {
   }
 
   #drawMarkedParts() {
-    const parts = Object.entries(this.#read("manual"));
+    const earlier = Object.entries(this.#draft.partNames);
+    /** The published name of a row. A row whose published name has gone to another row has none.
+     * @param {string} name */
+    const findOrigin = (name) =>
+      earlier.find(([, now]) => now === name)?.[0] ?? (earlier.some(([old]) => old === name) ? "" : name);
+    /** @type {PartRow[]} */
+    const parts = Object.entries(this.#read("manual")).map(([name, points]) => [
+      name,
+      points,
+      findOrigin(name),
+    ]);
+    const origins = [...earlier.map(([old]) => old), ...parts.map(([, , origin]) => origin)].filter(Boolean);
     const store = () => {
+      const names = origins.map((old) => [old, parts.find(([, , origin]) => origin === old)?.[0] || null]);
+      this.#draft.setPartNames(Object.fromEntries(names.filter(([old, name]) => old !== name)));
       const named = parts.filter(([name, points]) => name || points !== null);
       // A part without points or with a repeated name must not vanish: Check refuses an empty text.
       const entries = named.map(([name, points], index) => [
@@ -101,7 +115,7 @@ export class FolderPoints {
       ]);
       this.#setEntries("manual", Object.fromEntries(entries));
     };
-    /** @param {[string, unknown]} part */
+    /** @param {PartRow} part */
     const drawPart = (part) => {
       const name = el("input", {
         type: "text",
@@ -131,7 +145,7 @@ export class FolderPoints {
     };
     const list = el("ul", { id: "marked-parts" }, ...parts.map(drawPart));
     const addPart = () => {
-      parts.push(["", null]);
+      parts.push(["", null, ""]);
       list
         .appendChild(drawPart(parts[parts.length - 1]))
         .querySelector("input")

@@ -5,6 +5,7 @@ import { decodeFolder, encodeFolder } from "./folder-draft.js";
 import { concernsField, GatewayError } from "./requests.js";
 
 /** @typedef {{name: string, revision: string, folder: ReturnType<typeof encodeFolder>}} Publication */
+/** @typedef {import("./part-questions.js").PartNames} PartNames */
 
 /** Somebody else has published a version since the editing began. */
 export class Conflict extends Error {
@@ -49,18 +50,18 @@ export class FolderPublisher {
   }
 
   /** Check the folder, and store nothing. A new exercise gets its name later. Throws `Conflict`.
-   * @type {(replaced?: string) => Promise<PublishedFolder>} */
-  check(replaced) {
+   * @type {(replaced?: string, parts?: PartNames) => Promise<PublishedFolder>} */
+  check(replaced, parts) {
     const name = this.#draft.state.origin?.name ?? `new exercise ${Math.floor(performance.timeOrigin)}`;
-    return this.#send({ name, dry_run: true }, replaced).catch(async (error) => {
+    return this.#send({ name, dry_run: true, parts }, replaced).catch(async (error) => {
       if (!concernsField(error, "$.revision") || !this.#draft.state.origin) throw error;
       await this.#followExercise(replaced);
-      return this.check(replaced);
+      return this.check(replaced, parts);
     });
   }
 
   /** Publish the folder, after giving its exercise the name in `fields`. Throws `Conflict`.
-   * @param {{name: string}} fields
+   * @param {{name: string, parts?: PartNames}} fields
    * @param {string} [replaced] the revision of another's version that this one request may replace */
   async publish(fields, replaced) {
     const { origin } = this.#draft.state;
@@ -87,16 +88,17 @@ export class FolderPublisher {
     return [toProject(decodeFolder(kept.folder)), toProject(files)];
   }
 
-  /** @type {(fields: {name: string, dry_run?: boolean}, replaced?: string) => Promise<PublishedFolder>} */
+  /** @type {(fields: {name: string, dry_run?: boolean, parts?: PartNames}, replaced?: string) => Promise<PublishedFolder>} */
   async #send(fields, replaced) {
     const { folder, state } = this.#draft;
     const body = { revision: replaced ?? state.origin?.revision ?? "", folder, ...fields };
-    /** @param {string} revision */
-    const post = (revision) => this.#gateway.call("POST", "v1/authoring/publications", { ...body, revision });
+    /** @param {object} [changes] */
+    const post = (changes) =>
+      this.#gateway.call("POST", "v1/authoring/publications", { ...body, ...changes });
     try {
-      return await post(body.revision).catch(async (error) => {
+      return await post().catch(async (error) => {
         const own = concernsField(error, "$.revision") && (await this.#findOwnRevision(body.name));
-        if (own) return post(own);
+        if (own) return post({ revision: own, parts: undefined }); // the marks have moved already
         throw error;
       });
     } catch (error) {

@@ -125,7 +125,11 @@ export function listColumns(rows, labels, parts, open) {
       draw: ({ grade }) => [formatShare(grade)],
     },
     parts.length > 0 && pointsColumn("tests", "Tests", ({ tests }) => tests),
-    ...parts.map((part) => pointsColumn(`the part ${part}`, part, ({ marks }) => marks?.[part])),
+    ...parts.map((part) =>
+      pointsColumn(`the part ${part}`, /^tests$/i.test(part) ? `${part} (marked)` : part, ({ marks = {} }) =>
+        Object.hasOwn(marks, part) ? marks[part] : undefined,
+      ),
+    ),
     ...labels.map(testColumn),
     { name: "Attempts", kind: "number", key: countAttempts, draw: (row) => [String(countAttempts(row))] },
     {

@@ -18,6 +18,7 @@ import { exercisePath } from "./requests.js";
 import { drawRuleGroup, listRuleGroups } from "./rule-groups.js";
 import { StudentTable } from "./student-table.js";
 import { count } from "./text.js";
+import { UnmarkedQueue } from "./unmarked-queue.js";
 
 /** @typedef {import("./gradebook-columns.js").Row} Row */
 /** @typedef {import("./rule-groups.js").RuleGroup} RuleGroup */
@@ -45,6 +46,7 @@ export class GradebookScreen {
   #rows = [];
   #drawn = "";
   #requests = 0;
+  #unmarked;
   #notice = new Notice();
   #task = button({ title: "Open the students' page" }, () => this.#openTask(), "Task", icon("tab"));
   /** The buttons that depend on the rules. */
@@ -61,6 +63,7 @@ export class GradebookScreen {
   constructor(page, place) {
     this.#page = page;
     this.#place = place;
+    this.#unmarked = new UnmarkedQueue(page.gateway, place, this.table, () => this.load());
     const { course, exercise } = page.view;
     const loadExport = async () => {
       /** @type {Gradebook} */
@@ -94,6 +97,11 @@ export class GradebookScreen {
     return this.#book?.exercise;
   }
 
+  /** All students, whatever the table's search and filter. */
+  get rows() {
+    return this.#rows;
+  }
+
   /** Return the number of the student with this ID in the selected course.
    * @param {string} id */
   findStudent(id) {
@@ -103,12 +111,7 @@ export class GradebookScreen {
   /** Show the next listed student who waits for marks, and return whether there is one.
    * @param {number} [current] the number of the student who is shown */
   async openUnmarked(current) {
-    const listed = this.table.listed.map(({ number }) => number);
-    const start = listed.indexOf(current ?? 0) + 1;
-    await this.load(); // other markers work too
-    const waiting = new Set(this.#rows.filter(FILTERS.unmarked.accepts).map(({ number }) => number));
-    const order = [...listed.slice(start), ...listed.slice(0, start)];
-    const student = order.find((number) => number !== current && waiting.has(number));
+    const student = await this.#unmarked.findNext(current);
     if (student) this.#page.go({ ...this.#place, student }, Boolean(current));
     return Boolean(student);
   }

@@ -9,13 +9,26 @@ import { button, el, iconButton } from "./dom.js";
 import { numberField } from "./forms.js";
 import { formatDate, formatError, formatPoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
-import { drawLineComments } from "./marks.js";
+import { drawLineComments, splitLines } from "./marks.js";
 import { hasStatus } from "./requests.js";
 
 /** @typedef {import("./marks.js").LineComment} LineComment */
 
 /** @param {LineComment} comment */
 const identify = ({ file, line, text }) => JSON.stringify([file, line, text]);
+
+/** Return a comment of another attempt at its line in these files; null if that line is gone, or is there twice.
+ * @type {(comment: LineComment, earlier: Record<string, string>, files: Record<string, string>) => LineComment | null} */
+function moveComment({ file, line, text }, earlier, files) {
+  if (!Object.hasOwn(files, file) || !Object.hasOwn(earlier, file)) return null;
+  const [before, after] = [earlier, files].map((each) => splitLines(each[file]).map((one) => one.trim()));
+  if (before.slice(0, line).every((each, index) => each === after[index])) return { file, line, text };
+  const found = after.indexOf(before[line - 1]);
+  const isUnique = [before, after].every(
+    (lines) => lines.filter((each) => each === after[found]).length === 1,
+  );
+  return isUnique ? { file, line: found + 1, text } : null;
+}
 
 export class MarkSheet {
   /** The list of comments, which belongs beside the results. */
@@ -28,7 +41,12 @@ export class MarkSheet {
   #files;
   #viewer;
   #call;
-  #fields;
+  /** @type {(import("./forms.js").Field & {max: number})[]} */
+  #fields = [];
+  #parts = el("div", { id: "part-points" });
+  #submit = el("button");
+  #next;
+  #remember;
   #status = el("span", { class: "muted", role: "status" });
   #error = el("p", { class: "bad", role: "alert" });
 
@@ -36,25 +54,18 @@ export class MarkSheet {
    * @param {object} parts
    * @param {string} parts.title
    * @param {Record<string, string>} parts.files
-   * @param {Record<string, number>} parts.maximums of the parts, by name
    * @param {import("./code-viewer.js").CodeViewer} parts.viewer
    * @param {(method: string, route: string, body?: object) => Promise<any>} parts.call below the attempt's path
    * @param {(goesOn: boolean) => void} parts.finish saves, and perhaps goes to the next student
+   * @param {(texts: string[]) => void} parts.remember is called with the new comments after a save
    */
-  constructor({ title, files, maximums, viewer, call, finish }) {
+  constructor({ title, files, viewer, call, finish, remember }) {
+    this.#remember = remember;
     this.#files = files;
     this.#viewer = viewer;
     this.#call = call;
     this.box = new CommentBox(viewer, files, () => this.#report(() => this.#addComment()));
-    this.#fields = Object.entries(maximums).map(([name, max]) => ({
-      ...numberField(name, name, null, { min: 0, max, decimals: true }),
-      max,
-    }));
-    const labels = this.#fields.map(({ name, control, max }) =>
-      el("label", {}, el("b", {}, name), control, `of ${formatPoints(max)}`),
-    );
-    const hasParts = labels.length > 0;
-    const next = button(
+    this.#next = button(
       { class: "primary", title: "Ctrl+Enter" },
       () => finish(true),
       "Save and next unmarked",
@@ -62,16 +73,10 @@ export class MarkSheet {
     this.element = el(
       "form",
       { id: "marking", "aria-label": title },
-      hasParts ? el("div", { id: "part-points" }, ...labels) : "",
+      this.#parts,
       this.box.element,
       this.#error,
-      el(
-        "div",
-        {},
-        this.#status,
-        el("button", {}, hasParts ? "Save marks" : "Save comments"),
-        hasParts ? next : "",
-      ),
+      el("div", {}, this.#status, this.#submit, this.#next),
     );
     this.element.addEventListener("input", () => this.#drawStatus());
     this.element.addEventListener("submit", (event) => {
@@ -85,10 +90,34 @@ export class MarkSheet {
   }
 
   /** Show the stored marks. Changes stay based on the marks that the marker has seen, so that a conflict shows.
-   * @param {Marks | undefined} marks */
-  show(marks) {
+   * @param {Marks | undefined} marks
+   * @param {Record<string, number>} maximums of the parts, by name */
+  show(marks, maximums) {
+    this.#showParts(marks, maximums);
     if (!this.hasChanges && (marks?.revision ?? 0) >= (this.#saved?.revision ?? 0)) this.#rebase(marks);
     this.#draw();
+  }
+
+  /** A new version may rename the parts while the sheet is open. Typed points stay where the name stays.
+   * @type {(marks: Marks | undefined, maximums: Record<string, number>) => void} */
+  #showParts(marks, maximums) {
+    const parts = Object.entries(maximums);
+    this.#parts.hidden = this.#next.hidden = !parts.length;
+    this.#submit.textContent = parts.length ? "Save marks" : "Save comments";
+    if (JSON.stringify(parts) === JSON.stringify(this.#fields.map(({ name, max }) => [name, max]))) return;
+    const typed = new Map(this.#listChangedFields().map(({ name, control }) => [name, control.value]));
+    if (marks?.revision === this.#saved?.revision) this.#saved = marks;
+    this.#fields = parts.map(([name, max]) => {
+      const field = numberField(name, name, null, { min: 0, max, decimals: true });
+      field.control.value = typed.get(name) ?? this.#formatSaved(name);
+      return { ...field, max };
+    });
+    const labels = this.#fields.map(({ name, control, max }) =>
+      el("label", {}, el("b", {}, name), control, `of ${formatPoints(max)}`),
+    );
+    this.#parts.replaceChildren(...labels);
+    const lost = [...typed].filter(([name]) => !Object.hasOwn(maximums, name)).map((each) => each.join(" "));
+    if (lost.length) this.#error.textContent = `The parts have changed. Not saved: ${lost.join(", ")}.`;
   }
 
   /** Focus the first part without points, and return whether there is one. */
@@ -98,11 +127,18 @@ export class MarkSheet {
     return Boolean(empty);
   }
 
-  /** @param {Marks["points"]} points */
-  fill(points) {
-    for (const { name, control } of this.#fields) control.value = String(points[name] ?? control.value);
+  /** Take another attempt's points, and its comments whose lines are still there. Return how many are not.
+   * @param {Attempt} attempt */
+  copy({ marks, submission }) {
+    const points = new Map(Object.entries(marks?.points ?? {}));
+    for (const { name, control } of this.#fields) control.value = String(points.get(name) ?? control.value);
+    const moved = (marks?.comments ?? []).map((each) =>
+      moveComment(each, submission?.files ?? {}, this.#files),
+    );
+    for (const comment of moved) if (comment) this.#edits.set(identify(comment), comment);
     this.#fields[0]?.control.focus();
-    this.#drawStatus();
+    this.#draw();
+    return moved.filter((comment) => !comment).length;
   }
 
   /** Save any changes. Return false if the marker has something to read first. */
@@ -111,12 +147,14 @@ export class MarkSheet {
       this.#addComment();
       if (!this.hasChanges) return;
       const points = Object.fromEntries(this.#listChangedFields().map(({ name, read }) => [name, read()]));
-      const comments = this.#listComments().map(({ file, line, text }) => ({ file, line, text }));
+      const all = this.#listComments().map(({ file, line, text }) => ({ file, line, text }));
+      const comments = this.#edits.size ? all : undefined;
       const body = { revision: this.#saved?.revision ?? 0, points, comments, author: recallAuthor() };
       /** @type {MarkedAttempt} */
       const { marks, warnings } = await this.#call("PATCH", "/marks", body).catch((error) =>
         this.#merge(error),
       );
+      this.#remember([...this.#edits.values()].flatMap((comment) => comment?.text ?? []));
       this.#edits.clear();
       this.#saved = marks;
       for (const { name, control } of this.#fields) control.value = this.#formatSaved(name);
@@ -203,7 +241,13 @@ export class MarkSheet {
 
   #drawStatus() {
     const saved = this.#saved;
-    const origin = saved && `Saved ${saved.author && `by ${saved.author}, `}${formatDate(saved.time, false)}`;
+    const others = Object.entries(saved?.authors ?? {}).filter(([, author]) => author !== saved?.author);
+    const origin =
+      saved &&
+      [
+        `Saved ${saved.author && `by ${saved.author}, `}${formatDate(saved.time, false)}`,
+        ...others.map(([part, author]) => `${part} by ${author}`),
+      ].join("; ");
     const status = this.hasChanges ? "Not saved" : (origin ?? "");
     if (this.#status.textContent !== status) this.#status.textContent = status;
   }

@@ -1,8 +1,7 @@
 // Marks and sealed results in words, for students and teachers.
 
-import { el } from "./dom.js";
-import { deductPenalty, drawFacts, formatDate, formatPoints, formatShare } from "./grade-notes.js";
-import { drawLineLink } from "./hints.js";
+import { button, el } from "./dom.js";
+import { drawFacts, formatDate, formatPoints, formatShare } from "./grade-notes.js";
 
 /** @typedef {Pick<Marks["comments"][0], "file" | "line" | "text"> & {author?: string}} LineComment */
 
@@ -18,6 +17,23 @@ export function explainWithheld({ sealed, release, unmarked, in_doubt }) {
   return in_doubt ? "Your teacher will decide" : "";
 }
 
+/** The lines that an excerpt has on each side of the commented line. */
+const CONTEXT_LINES = 4;
+
+/** Show a line among its neighbours, for a reader whose editor has other code.
+ * @type {(lines: string[], line: number) => HTMLElement[]} */
+function drawExcerpt(lines, line) {
+  const start = Math.max(line - 1 - CONTEXT_LINES, 0);
+  const rows = lines.slice(start, line + CONTEXT_LINES).map((text, index) => {
+    const number = start + index + 1;
+    return el(number === line ? "mark" : "span", {}, `${String(number).padStart(3)}  ${text}\n`);
+  });
+  return [
+    el("div", { class: "muted" }, "Your editor has other code. This attempt has:"),
+    el("pre", {}, ...rows),
+  ];
+}
+
 /** Each comment quotes its line, because a student's editor may have other code by now.
  * @type {(comments: LineComment[], files: Record<string, string>, view: SourceView, drawActions?: (comment: LineComment) => HTMLElement[]) => HTMLElement} */
 export function drawLineComments(comments, files, view, drawActions) {
@@ -26,16 +42,25 @@ export function drawLineComments(comments, files, view, drawActions) {
   const draw = (comment) => {
     const { file: name, line, text, author = "" } = comment;
     const place = line ? `${name}:${line}` : name;
-    const file = view.project.files.find((one) => one.name === name);
     const quoted = lines.get(name)?.[line - 1]?.trim();
+    const excerpt = el("div", { class: "excerpt", role: "status" });
+    const follow = () => {
+      const own = lines.get(name) ?? [];
+      const file = view.project.files.find((one) => one.name === name);
+      const shown = splitLines(file?.text ?? "");
+      const isSame = file && own.slice(0, line).every((each, index) => each === shown[index]);
+      excerpt.replaceChildren(...(isSame ? [] : drawExcerpt(own, line)));
+      if (isSame) view.goTo(file, line || 1);
+    };
     const head = el(
       "div",
       { class: "test-head" },
-      file ? drawLineLink(view, { file, line: line || 1 }, place) : place,
+      lines.has(name) ? button({ class: "link" }, follow, place) : place,
       el("span", { class: "share" }, author),
       ...(drawActions?.(comment) ?? []),
     );
-    return el("li", {}, head, quoted ? el("pre", {}, quoted) : "", el("p", { class: "comment-text" }, text));
+    const quote = quoted ? el("pre", {}, quoted) : "";
+    return el("li", {}, head, quote, el("p", { class: "comment-text" }, text), excerpt);
   };
   const sorted = comments.toSorted(
     (one, other) => one.file.localeCompare(other.file) || one.line - other.line,
@@ -45,12 +70,12 @@ export function drawLineComments(comments, files, view, drawActions) {
 
 /** Return an attempt's marks as its student reads them: after any penalty, like the points of the tests.
  * @type {(attempt: Attempt, record: Pick<StudentView, "manual" | "rules">, view: SourceView) => (HTMLElement | string)[]} */
-export function drawMarks({ marks, submission, late }, { manual = {}, rules }, view) {
+export function drawMarks({ marks, marks_after_penalty: reduced, submission }, { manual = {} }, view) {
   if (!marks) return [];
   const facts = drawFacts(
     Object.entries(manual).map(([name, points_max]) => {
       const given = { points: marks.points[name], points_max };
-      const counted = deductPenalty({ ...given, late }, rules);
+      const counted = { points: (reduced ?? marks.points)[name], points_max };
       const before =
         counted.points === given.points ? "" : ` (${formatPoints(given.points)} before the penalty)`;
       return [name, formatShare(counted) + before];

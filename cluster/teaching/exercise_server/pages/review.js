@@ -24,6 +24,7 @@ import { Notice } from "./dialogs.js";
 import { button, el, icon, REPEATS, redraw } from "./dom.js";
 import { decideDoubts } from "./doubts.js";
 import { DRAFT, drawDraft, drawDraftRow } from "./draft-review.js";
+import { EarlierComments } from "./earlier-comments.js";
 import { finishChange } from "./forms.js";
 import {
   describeGrade,
@@ -42,6 +43,7 @@ import { capitalize, drawText } from "./hints.js";
 import { MarkSheet } from "./mark-sheet.js";
 import { exercisePath } from "./requests.js";
 import { splitter } from "./splitter.js";
+import { count } from "./text.js";
 
 const VIEWS = { results: "Attempts", code: "Code", history: "History" };
 /** Stands for the last draft from before the deadline, if a late one has replaced it. */
@@ -56,11 +58,12 @@ function drawStudent({ student, rules }) {
   const { grade, provisional, adjustments, attempts_left: left } = student;
   /** @type {(text: string, own: unknown) => HTMLElement} */
   const markOwn = (text, own) => el("span", {}, text, " ", own ? drawTag("extension") : "");
-  const unmarked = provisional && `Unmarked; ${describeGrade(provisional)} so far`;
+  const unmarked = provisional && `Unmarked; so far ${describeGrade(provisional)}`;
   const missing = student.doubts ? "In doubt" : (unmarked ?? "None");
   const [[, deadline], late] = listDeadlines(rules);
   return drawFacts([
     ["Grade", el("b", {}, grade ? describeGrade(grade) : missing)],
+    ["Regrade", student.outdated && "An older version has graded this work"],
     ["Results", student.sealed && "Sealed for this student"],
     ["Platform", drawDelivery(student)],
     ["Deadline", deadline && markOwn(String(deadline), adjustments.deadline === rules.deadline)],
@@ -96,6 +99,8 @@ export class ReviewScreen {
   #requests = 0;
   /** @type {MarkSheet | undefined} */
   #sheet;
+  /** @type {EarlierComments | undefined} */
+  #comments;
   #notice = new Notice();
   #name = el("h2", { tabindex: -1 });
   #position = el("span", { class: "muted" });
@@ -149,7 +154,10 @@ export class ReviewScreen {
     const reveal = () => this.#showCode();
     this.#viewer = new CodeViewer({ parent: this.#code, createEditor: page.createEditor, reveal });
     this.#code.append(el("p", { class: "nothing" }, "There is no code to show."), this.#desk);
-    this.#viewer.chooseLine = (line, writes) => this.#sheet?.box.begin(line, writes ? "" : undefined);
+    this.#viewer.chooseLine = (line, writes) => {
+      const box = this.#sheet?.box;
+      if (writes || !box?.isPlaced) box?.begin(line, writes ? "" : undefined);
+    };
     this.#code.addEventListener("keydown", (event) => {
       if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey) || event.repeat) return;
       event.preventDefault();
@@ -163,6 +171,7 @@ export class ReviewScreen {
   /** @type {(place: Place, gradebook: import("./gradebook.js").GradebookScreen) => void} */
   select(place, gradebook) {
     this.#place = place;
+    if (gradebook !== this.#gradebook) this.#comments = new EarlierComments(this.#page.gateway, place);
     this.#gradebook = gradebook;
     this.title = gradebook.title;
     this.#shown = this.#details = undefined;
@@ -260,30 +269,28 @@ export class ReviewScreen {
       new MarkSheet({
         title: `Marks of ${student.name || student.id}`,
         files: submission?.files ?? {},
-        maximums: manual,
         viewer: this.#viewer,
         call: (method, route, body) => gateway.call(method, path + route, body),
         finish: (goesOn) => this.#finishMarking(goesOn),
+        remember: (texts) => this.#comments?.add(texts),
       });
     if (sheet !== this.#sheet) {
       this.#closeSheet();
       this.#desk.append(sheet.element);
-      gateway.call("GET", exercisePath(this.#place, "comments")).then(
-        ({ comments }) => sheet.box.offer(comments),
-        () => {}, // a marker can do without the earlier comments
-      );
+      this.#comments?.update(this.#gradebook?.rows ?? []).then((texts) => sheet.box.offer(texts));
     }
     sheets.set(path, sheet);
     this.#sheet = sheet;
     this.#desk.hidden = this.#isArchived(student);
-    sheet.show(marks);
+    sheet.show(marks, manual);
     sheet.list.inert = this.#desk.hidden;
     this.#advice.replaceChildren(...(Object.keys(manual).length ? this.#advise(student, number) : []));
   }
 
   /** Say so if the marks would not count, or if the marks that counted have given way to another attempt.
    * @type {(student: Student, shown: number) => (HTMLElement | string)[]} */
-  #advise({ counted, marked_attempt: marked }, shown) {
+  #advise({ counted, marked_attempt: marked, grade }, shown) {
+    if (grade?.manual) return ["Manual points are the grade, so marks count only after you remove those."];
     if (counted && counted !== shown) {
       const open = button({}, () => this.#open(counted), `Show attempt ${counted}`);
       return [`Attempt ${counted} counts, so marks on this one give no points. `, open];
@@ -291,11 +298,15 @@ export class ReviewScreen {
     const sheet = this.#sheet;
     const copy = () =>
       this.#call("GET", `/attempts/${marked}`).then(
-        ({ marks }) => sheet?.fill(marks.points),
+        (attempt) => {
+          const skipped = sheet?.copy(attempt);
+          const text = `Not copied from attempt ${marked}: ${count(skipped ?? 0, "comment")} on changed lines.`;
+          if (skipped) this.#notice.show(text);
+        },
         (error) => this.#notice.show(formatError(error), { error: true }),
       );
     const text = `Attempt ${marked} was marked, but attempt ${counted} counts now. `;
-    return marked ? [text, button({}, copy, "Copy its points")] : [];
+    return marked ? [text, button({}, copy, "Copy its marks")] : [];
   }
 
   /** @param {Student} student */
@@ -360,7 +371,7 @@ export class ReviewScreen {
     const { student, rules, attempts, punctual_draft: punctual } = details;
     this.#shown = number;
     const list = drawAttempts(
-      { attempts, rules, grade: student.grade ?? student.provisional ?? null },
+      { attempts, grade: student.grade ?? student.provisional ?? null },
       number,
       (other) => this.#open(other),
     );
@@ -374,7 +385,8 @@ export class ReviewScreen {
     const draftRoute = DRAFT_ROUTES.get(number ?? 0);
     // A draft's warnings depend on the rules and the attempts.
     const summary = draftRoute ? this.#details : attempts.find((one) => one.number === number);
-    const wanted = JSON.stringify([student.number, number, summary, rules, student.counted, student.marks]);
+    const marking = [student.counted, student.marks, student.grade?.manual, details.manual];
+    const wanted = JSON.stringify([student.number, number, summary, rules, marking]);
     if (wanted === this.#drawn) return;
     this.#drawn = wanted;
     if (!number)

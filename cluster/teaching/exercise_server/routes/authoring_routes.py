@@ -97,7 +97,14 @@ class AuthoringRoutes(Publisher):
         if len(checked.content) > (size_max := CONTENT_REQUESTS * self._context.settings.request_bytes):
             raise TooLarge(f"the exercise has more than {size_max} bytes: use fewer or shorter outputs")
         publication = Publication(
-            asked.name, checked.content, asked.rules, (), asked.course, asked.dry_run, asked.course_id
+            asked.name,
+            checked.content,
+            asked.rules,
+            (),
+            asked.course,
+            asked.dry_run,
+            asked.course_id,
+            asked.parts,
         )
         exercise = await self.store_version(call, publication, check_earlier)
         revision = asked.revision if asked.dry_run else name_revision(exercise.id, exercise.version)

@@ -28,6 +28,14 @@ VARIABLES = {
     "draft": {"type": "string", "pattern": f"^{FOLDER_DRAFT_ID}$"},
 }
 IN_COURSE = {"course": _ID}
+NAMED_STUDENTS_MAX = 100
+SOME_STUDENTS = {
+    "students": {
+        "type": "string",
+        "pattern": f"^[0-9]{{1,15}}(,[0-9]{{1,15}}){{0,{NAMED_STUDENTS_MAX - 1}}}$",
+        "description": "Only the students with these numbers, which are separated by commas.",
+    }
+}
 RECEIPT_HEADER = {RECEIPT: STRING}
 
 

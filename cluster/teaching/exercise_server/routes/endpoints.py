@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable
 from functools import partial, wraps
 from typing import Any, NamedTuple, get_type_hints
@@ -11,7 +12,7 @@ import attrs
 from twisted.web.server import Request
 
 from cluster.gateway.parsing.run_request import decode_json, json_of
-from cluster.gateway.problems import Reply, line_reply
+from cluster.gateway.problems import BadRequest, Reply, line_reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import Endpoint
 from cluster.gateway.routes.openapi_parts import FLAG
@@ -19,6 +20,7 @@ from cluster.gateway.routes.query_parameters import argument, integer
 from cluster.gateway.routes.route import route
 from cluster.gateway.server.requests import body_of
 from cluster.teaching.exercise_server.readers.pool import Readers
+from cluster.teaching.exercise_server.routes.declarations import NAMED_STUDENTS_MAX, SOME_STUDENTS
 from cluster.teaching.exercise_server.service.catalog import Catalog
 from cluster.teaching.exercise_server.service.documents import parse_number
 from cluster.teaching.exercise_server.service.queue import AttemptQueue
@@ -82,6 +84,7 @@ def teacher_route(method: str, *arguments: Any, **keywords: Any) -> _Declaration
             call = attrs.evolve(
                 call,
                 course=("course" in query and argument(request, b"course")) or "",
+                students=_parse_students(request) if "students" in query else (),
                 flags=[
                     name for name in query if query[name] is FLAG and integer(request, name.encode(), 0, 1)
                 ],
@@ -96,6 +99,14 @@ def teacher_route(method: str, *arguments: Any, **keywords: Any) -> _Declaration
         return handle
 
     return declare
+
+
+def _parse_students(request: Request) -> tuple[int, ...]:
+    if (text := argument(request, b"students")) is None:
+        return ()
+    if not re.fullmatch(SOME_STUDENTS["students"]["pattern"], text):
+        raise BadRequest(f"students: send at most {NAMED_STUDENTS_MAX} numbers, separated by commas")
+    return tuple(map(int, text.split(",")))
 
 
 def _encode(result: object) -> Reply:

@@ -20,7 +20,7 @@ from cluster.api.gradebook import (
 )
 from cluster.api.times import convert_unix_time
 from cluster.gateway.routes.openapi_parts import FLAG
-from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
+from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, SOME_STUDENTS, TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
     ROW_BYTES,
     Endpoints,
@@ -32,7 +32,7 @@ from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
 from cluster.teaching.exercise_server.service.documents import decode_attempt, describe_student, read_doubts
 from cluster.teaching.exercise_server.service.enrolment import identify_students
-from cluster.teaching.exercise_server.service.marks import list_comments, save_marks
+from cluster.teaching.exercise_server.service.marks import list_comments, save_marks, warn_of_marks
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
 from cluster.teaching.exercise_server.service.preview import Grades, open_change
 from cluster.teaching.exercise_server.service.problems import NotFound, QuotaFull
@@ -51,6 +51,7 @@ GRADEBOOK = f"{EXERCISE}/gradebook"
 COMMENTS = f"{EXERCISE}/comments"
 
 _EXPORTING = IN_COURSE | {"export": FLAG}
+_SELECTING = IN_COURSE | SOME_STUDENTS
 
 
 class GradebookRoutes(Endpoints):
@@ -69,7 +70,7 @@ class GradebookRoutes(Endpoints):
         await call.on_exercise(exercise, enrol)
         return await call.on_exercise(exercise, _list, is_reading=True)
 
-    @exercise_route("GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, query=IN_COURSE)
+    @exercise_route("GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, query=_SELECTING)
     def list_students(self, scope: Scope) -> Rendering:
         """List the students with their grades."""
         return _list(scope)
@@ -151,11 +152,9 @@ class GradebookRoutes(Endpoints):
         """Give an attempt points and line comments."""
         marks = save_marks(scope, scope.find_standing(student), number, asked)
         found = _detail(scope, student).student
-        is_other = found.marks is not UNSET and found.counted != number
-        warning = f"attempt {found.counted} counts, so the marks of attempt {number} give no points"
-        return MarkedAttempt(marks, found, (warning,) if is_other else ())
+        return MarkedAttempt(marks, found, warn_of_marks(found, number, asked))
 
-    @exercise_route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, query=IN_COURSE)
+    @exercise_route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, query=_SELECTING)
     def show_comments(self, scope: Scope) -> CommentList:
         """List earlier line comments."""
         return list_comments(scope)

@@ -13,7 +13,9 @@ from cluster.api.class_changes import AffectedStudent, ClassChange
 from cluster.api.exercises import Adjustments, ChangedGrade
 from cluster.api.gradebook import COMMENT_MAX
 from cluster.formatting import abbreviate, pluralize
-from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.outdated import prepare_regrade
+from cluster.teaching.exercise_server.service.part_changes import carry_marks
 from cluster.teaching.exercise_server.service.preview import Grades
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades
 from cluster.teaching.exercise_server.service.standings import resolve_version
@@ -67,9 +69,10 @@ def find_extent(execute: Execute, course: CourseRecord) -> Extent:
 
 
 def adopt(
-    execute: Execute, course: CourseRecord, named: Collection[str], now: float, author: str = ""
+    engine: Engine, course: CourseRecord, named: Collection[str], now: float, author: str = ""
 ) -> ClassChange:
     """Adopt the members with these ids, or without any, all whose names match too."""
+    execute = engine.execute
     tally = Tally()
     warnings: list[str] = []
     changed: list[ChangedGrade] = []
@@ -87,20 +90,25 @@ def adopt(
         record_grades(execute, exercise, both, _ADOPTED, now)  # applies a confirmed regrade first
         before = Grades.read(execute, exercise, both)
         numbers = merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
+        parts = resolve_version(exercise, None).manual, resolve_version(exercise, offering).manual
         for member, outside in found:
             tally.add(member, work[outside.id])
-            conflicts = _merge_adjustments(execute, member, outside, numbers)
+            carried, lacking = carry_marks(outside, *parts)
+            conflicts = _merge_adjustments(execute, member, carried, numbers)
+            conflicts += [f"the course has no part {each}, so its marks do not count" for each in lacking]
             if work[member.id].drafts and work[outside.id].drafts:
                 conflicts.append("only the newer of two drafts stays")
             if work[member.id].attempts and work[outside.id].attempts:
                 conflicts.append("the attempts of both links count, and get new numbers")
             warnings.extend(f"{exercise.name}, {member.external}: {each}" for each in conflicts)
+        version = resolve_version(exercise, offering).number
+        prepare_regrade(engine, exercise.tenant, selection, version)
         record_grades(execute, exercise, selection, _ADOPTED.attribute(author), now)
         changed.extend(_list_changes(found, before, Grades.read(execute, exercise, selection)))
-        if outdated := attempts.count(execute, selection, resolve_version(exercise, offering).number)[1]:
+        if outdated := attempts.count(execute, selection, version)[1]:
             warnings.append(
                 f"{exercise.name}: another version than the course's has graded "
-                f"{pluralize(outdated, 'attempt')}. The points stay until a regrade"
+                f"{pluralize(outdated, 'attempt')}. Exports wait until you regrade, or keep the old points"
             )
     students = tally.list_students()
     if missing := sorted({*named} - {each.id for each in students}):

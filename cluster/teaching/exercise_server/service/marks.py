@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import TypeVar
 
 import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import LineComment, Marks, SubmittedFiles
+from cluster import formatting
+from cluster.api.exercises import LineComment, Marks, Student, SubmittedFiles
 from cluster.api.gradebook import LINE_COMMENTS_MAX, CommentList, MarksAsked
 from cluster.api.schema_errors import quoted
 from cluster.api.times import convert_unix_time, format_time
@@ -24,10 +26,13 @@ from cluster.teaching.exercise_server.service.problems import (
 from cluster.teaching.exercise_server.service.recorder import Reason
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.service.teachers import Scope
-from cluster.teaching.exercise_server.store import attempts, exercises, lti
+from cluster.teaching.exercise_server.store import attempts, exercises
+from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
-MARKS_BYTES_MAX = 256 * 1024
-"""Bytes of one student's marks, which each request of that student reads."""
+T = TypeVar("T")
+
+COMMENTS_BYTES_MAX = 256 * 1024
+"""Bytes of one student's comments, which each request of that student reads."""
 
 
 def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked) -> Marks:
@@ -45,31 +50,50 @@ def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked)
         raise Conflict("this attempt is still being graded: mark it afterwards")
     author = scope.call.name_author(asked.author or "")
     time = convert_unix_time(scope.now)
-    earlier = standing.find_marks(number) or Marks({}, {}, (), 0, author, time)
-    parts = standing.version.manual
-    points = _change_points(earlier, asked, parts)
+    earlier = student.marks.get(number) or Marks({}, {}, (), 0, author, time)
+    shown = standing.find_marks(number) or earlier
+    changes = _list_changes(shown, asked, standing.version.manual)
     comments = tuple(_change_comments(earlier, asked, attempts.decode_files(stored.files), author))
-    if (points, comments) == (earlier.points, earlier.comments):
-        return earlier
+    if not changes and comments == earlier.comments:
+        return shown
     if asked.revision != earlier.revision:
         text = f"{earlier.author} has saved marks at {format_time(earlier.time)}: read them before you save"
         raise Conflict(
             text if earlier.revision else "this attempt has no marks yet: send revision 0",
         )
+    given = {name: points for name, points in changes.items() if points is not None}
+
+    def merge(values: Mapping[str, T], new: Mapping[str, T]) -> dict[str, T]:
+        """Other parts stay as they are stored, even if this version lacks them."""
+        return {name: value for name, value in values.items() if name not in changes} | dict(new)
+
     marks = Marks(
-        points, {name: parts[name] for name in points}, comments, earlier.revision + 1, author, time
+        points=merge(earlier.points, given),
+        maximums=merge(earlier.maximums, {name: standing.version.manual[name] for name in given}),
+        comments=comments,
+        revision=earlier.revision + 1,
+        author=author,
+        time=time,
+        authors=merge(earlier.authors or {}, dict.fromkeys(given, author)) or UNSET,
     )
     changed = attrs.evolve(student, marks={**student.marks, number: marks})
-    if len(msgspec.json.encode(changed.marks)) > MARKS_BYTES_MAX:
-        raise TooLarge(f"the comments for one student may have {MARKS_BYTES_MAX} bytes: remove some")
+    if _measure_comments(changed) > max(COMMENTS_BYTES_MAX, _measure_comments(student)):
+        raise TooLarge(f"the comments for one student may have {COMMENTS_BYTES_MAX} bytes: remove some")
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
         raise QuotaFull
-    marked = ", ".join(name for name in parts if points.get(name) != earlier.points.get(name))
+    marked = ", ".join(_describe(name, shown.points.get(name), points) for name, points in changes.items())
     description = f"{author} marked attempt {number}" + (marked and f": {marked}")
     scope.record_grades(Reason("manual", description, is_always_kept=bool(marked)), student.id)
-    if marked:
-        lti.confirm(scope.execute, student.id)
-    return marks
+    return attrs.evolve(standing, student=changed).find_marks(number) or marks
+
+
+def warn_of_marks(student: Student, number: int, asked: MarksAsked) -> tuple[str, ...]:
+    """Return the reason why an attempt's marks give this student no points, if there is one."""
+    if student.marks is not UNSET and student.counted != number:
+        return (f"attempt {student.counted} counts, so the marks of attempt {number} give no points",)
+    if asked.points and student.adjustments.points is not None:
+        return ("the manual points stay the grade until you remove them",)
+    return ()
 
 
 def list_comments(scope: Scope) -> CommentList:
@@ -81,7 +105,19 @@ def list_comments(scope: Scope) -> CommentList:
     return CommentList(tuple(text for text, _count in texts.most_common(LINE_COMMENTS_MAX)))
 
 
-def _change_points(earlier: Marks, asked: MarksAsked, parts: dict[str, float]) -> dict[str, float]:
+def _measure_comments(student: StudentRecord) -> int:
+    return sum(len(msgspec.json.encode(each)) for marks in student.marks.values() for each in marks.comments)
+
+
+def _describe(part: str, before: float | None, after: float | None) -> str:
+    if before is None:
+        return f"{part} {formatting.number(after or 0)}"
+    outcome = "removed" if after is None else f"to {formatting.number(after)}"
+    return f"{part} {formatting.number(before)} {outcome}"
+
+
+def _list_changes(shown: Marks, asked: MarksAsked, parts: dict[str, float]) -> dict[str, float | None]:
+    """Return the points that differ from those which the marker has read, in the order of the parts."""
     changes = asked.points or {}
     for name, points in changes.items():
         place = f"$.points[{quoted(name)}]"
@@ -91,8 +127,10 @@ def _change_points(earlier: Marks, asked: MarksAsked, parts: dict[str, float]) -
             )
         if (points or 0) > parts[name]:
             raise invalid(place, f"this part gives at most {parts[name]:g} points")
-    merged = {**earlier.points, **changes}
-    return {name: round(given, 2) for name in parts if (given := merged.get(name)) is not None}
+    rounded = {name: points and round(points, 2) for name, points in changes.items()}
+    return {
+        name: rounded[name] for name in parts if name in rounded and rounded[name] != shown.points.get(name)
+    }
 
 
 def _change_comments(

@@ -23,6 +23,7 @@ from msgspec import UNSET
 from cluster.api.exercises import Publication, Rules, RulesAsked
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.part_changes import PartChanges, move_marks
 from cluster.teaching.exercise_server.service.problems import QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
 from cluster.teaching.exercise_server.service.rules import (
@@ -61,11 +62,11 @@ def find_extent(execute: Execute, exercise: ExerciseRecord, asked: Publication) 
 
 def store_publication(
     engine: Engine, earlier: ExerciseRecord | None, new: NewVersion, asked: Publication, now: float
-) -> tuple[ExerciseRecord, CourseRecord | None]:
-    """Return the exercise, and the publication's course. After a refusal, the caller must roll back.
+) -> tuple[ExerciseRecord, CourseRecord | None, PartChanges]:
+    """Return the exercise, the publication's course, and its effect on marks. The caller rolls a refusal back.
 
     Raises:
-        HttpProblem: 409, the course is archived; 413, a limit is exceeded; 422, the rules are invalid.
+        HttpProblem: 409, the course is archived, or see `move_marks`; 413, a limit is exceeded; 422, the rules are invalid.
     """
     execute = engine.execute
     exercise = _number_version(earlier, new.exercise)
@@ -80,12 +81,16 @@ def store_publication(
     if course and not offering and not courses.can_offer(engine, course, exercise.id):
         raise QuotaFull("an exercise")
 
+    recipients = []
     # The pins come first, because `add_version` deletes the versions that nobody has pinned.
     for cohort in read_cohorts(execute, earlier).values() if earlier else ():
         keeps_version = cohort.is_archived or (is_for_one_course and _is_bystander(execute, cohort, course))
         _pin(execute, cohort, cohort.version if keeps_version else None)
+        if not keeps_version:
+            recipients.append(cohort)
         if not keeps_version and cohort.version.number in new.same_tests:  # its attempts need no regrade
             attempts.carry_over(execute, cohort.selection, cohort.version.number, exercise.newest.number)
+    part_changes = move_marks(execute, recipients, exercise.newest, asked)
     if not exercises.add_version(engine, attrs.evolve(exercise, rules=rules), new.content):
         raise QuotaFull
 
@@ -96,7 +101,7 @@ def store_publication(
         courses.set_own_rules(execute, offering, own_rules)
     stored = exercises.find(execute, exercise.id) or exercise  # with its new rules and pin
     record_grades(execute, stored, Selection(stored.id), RULES_CHANGED, now)
-    return stored, course
+    return stored, course, part_changes
 
 
 def _number_version(earlier: ExerciseRecord | None, first: ExerciseRecord) -> ExerciseRecord:

@@ -111,7 +111,8 @@ class Standing:
             return None
         parts = {name: maximum for name, maximum in self.version.manual.items() if name in marks.points}
         points = {name: scale_points(marks.points[name], marks.maximums[name], parts[name]) for name in parts}
-        return msgspec.structs.replace(marks, points=points, maximums=parts)
+        authors = {name: author for name, author in (marks.authors or {}).items() if name in parts}
+        return msgspec.structs.replace(marks, points=points, maximums=parts, authors=authors or msgspec.UNSET)
 
     @property
     def in_doubt(self) -> list[AttemptSummary]:

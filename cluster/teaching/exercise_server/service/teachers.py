@@ -23,6 +23,7 @@ from cluster.gateway.server.requests import caller_of, sender_of
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
+from cluster.limits import MIB
 from cluster.teaching.exercise_server.service.credentials import (
     TEACHER_PREFIX,
     Sign,
@@ -59,8 +60,8 @@ Prepared = tuple[list[Selection], Callable[[], T]]
 LINK_RATE = 20.0
 LINK_BURST = 200.0
 """Requests a second, and at once, with the links for one exercise or course."""
-LINK_BYTES_MAX = 64 * 1024
-"""Bytes of a request with a link."""
+LINK_BYTES_MAX = MIB
+"""Bytes of a request with a link. It holds all of a student's comments, even if JSON escapes triple them."""
 
 _INVALID = "this link is not valid, or not any more: get a new one with `javacluster exercises open`"
 _ONLY_GRADES = "an assistant's link can't change the course's students or exercises, or archive it"
@@ -75,6 +76,7 @@ class TeacherCall:
 
     Attributes:
         course: the id of the course that the query names; empty for all courses.
+        students: the numbers of the students that the query names; empty for all students.
         flags: the names of the query's flags that are set.
         is_reading, is_dry_run: with either, all work gets a snapshot, and delays no student.
     """
@@ -85,6 +87,7 @@ class TeacherCall:
     tenant: str = ""
     link: TeacherCredential | None = None
     course: str = ""
+    students: tuple[int, ...] = ()
     flags: Collection[str] = ()
     is_reading: bool = False
     is_dry_run: bool = False
@@ -245,7 +248,8 @@ class Scope(Transaction):
 
     @property
     def selection(self) -> Selection:
-        return Selection(self.exercise.id, self.offering.course.key if self.offering else None)
+        course = self.offering.course.key if self.offering else None
+        return Selection(self.exercise.id, course, self.call.students)
 
     @property
     def listed(self) -> Selection:

@@ -462,15 +462,23 @@ def set_requester(execute: Execute, student: StudentRecord, name: str) -> None:
 
 def write_adjustments(execute: Execute, student: StudentRecord) -> None:
     """Store a student's adjustments and marks, even beyond the quota."""
-    data = _encode_adjustments(student)
+    write_all_adjustments(execute, [student])
+
+
+def write_all_adjustments(execute: Execute, students: Sequence[StudentRecord]) -> None:
+    """Do the same for any number of students of one exercise, with two statements."""
+    if not students:
+        return
+    rows = [(each.id, _encode_adjustments(each), each.manual_max) for each in students]
     execute(
         "UPDATE exercises SET size = size + ?"
-        " - (SELECT coalesce(length(adjustments), 0) FROM students WHERE students.id = ?) WHERE id = ?",
-        (len(data), student.id, student.exercise),
+        " - (SELECT coalesce(sum(length(adjustments)), 0) FROM students WHERE students.id IN ?) WHERE id = ?",
+        (sum(len(row[1]) for row in rows), [each.id for each in students], students[0].exercise),
     )
     execute(
-        "UPDATE students SET adjustments = ?, manual_max = ? WHERE id = ?",
-        (data, student.manual_max, student.id),
+        "UPDATE students SET adjustments = given.data, manual_max = given.maximum FROM given"
+        " WHERE id = given.student",
+        Rows("student INTEGER, data BLOB, maximum REAL", rows),
     )
 
 

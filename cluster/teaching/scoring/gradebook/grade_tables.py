@@ -91,11 +91,20 @@ def tabulate_students(students: Iterable[Student]) -> Table:
     return _add_parts(table, students)
 
 
+def label_part(name: str, names: Iterable[str]) -> str:
+    """Return a part's heading. A part named `Tests` must not share the heading of the tests' points."""
+    if name.casefold() != "tests":
+        return name
+    while name in names:
+        name += " (marked)"
+    return name
+
+
 def _add_parts(table: Table, students: Sequence[Student]) -> Table:
     """If a person marks parts, append a column for the tests and one for each part."""
     names = dict.fromkeys(name for each in students for name in (*(each.marks or ()), *(each.unmarked or ())))
     if names:
-        table[0] += ["Points: Tests", *(f"Points: {name}" for name in names)]
+        table[0] += ["Points: Tests", *(f"Points: {label_part(name, names)}" for name in names)]
         for row, student in zip(table[1:], students, strict=True):
             row.append(None if student.tests is msgspec.UNSET else student.tests)
             row += map((student.marks or {}).get, names)

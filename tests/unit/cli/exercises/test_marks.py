@@ -30,6 +30,36 @@ def test_marks_need_a_confirmation_to_be_replaced_and_reach_the_student_with_the
     assert "1 student will get no grade" in teacher.command("exercises", "release", "twice").output
 
 
+def use_parts(teacher, **parts):
+    rubric = teacher.version.rubric
+    assignment = attrs.evolve(rubric.assignment, settings=replace(rubric.assignment.settings, manual=parts))
+    teacher.version = attrs.evolve(teacher.version, rubric=attrs.evolve(rubric, assignment=assignment))
+
+
+def test_publish_follows_a_new_spelling_and_asks_about_any_other_marked_part(teacher, tmp_path):
+    (tmp_path / "twice").mkdir()
+
+    def publish(*options, answers=None, status=0, **parts):
+        use_parts(teacher, **parts)
+        ran = teacher.command("publish", "twice", *options, answers=answers, status=status)
+        return ran.output if status else teacher.list_students()[0].marks
+
+    publish(Stlye=3.0, Design=2.0)
+    teacher.submit(teacher.world.first, 1)
+    teacher.command("exercises", "mark", "twice", "--student", "s1", "Stlye=3", "Design=1")
+    assert publish(Style=3.0, Design=2.0) == {"Style": 3, "Design": 1}
+    assert "--part Style=Layout" in publish("--yes", status=78, Layout=3.0, Design=2.0)
+    assert publish("--dry-run", Layout=3.0, Design=2.0) == {"Style": 3, "Design": 1}
+    publish("--part", "Style=Typo", status=2, Layout=3.0, Design=2.0)
+    assert publish("--part", "Style=Layout", Layout=3.0, Design=2.0) == {"Layout": 3, "Design": 1}
+    teacher.use_terminal()
+    assert publish(answers="2\n", Tests=3.0, Form=3.0, Design=2.0) == {"Form": 3, "Design": 1}
+    use_parts(teacher, Design=2.0)
+    assert teacher.command("publish", "twice", answers="n\n", status=None).exit_code
+    assert teacher.list_students()[0].marks == {"Form": 3, "Design": 1}
+    assert publish(answers="y\n", Design=2.0) == {"Design": 1}
+
+
 def test_provisional_points_as_in_the_preview_of_a_regrade_say_that_they_are_unmarked():
     assert format_points(StudentGrade(4, 10, 1, unmarked=("Design",))) == "4/10 (unmarked)"
 

@@ -1,7 +1,11 @@
 """Parts that a person marks, line comments, and the authors of changes."""
 
+import itertools
+import json
+
 import pytest
 
+from cluster.teaching.exercise_server.service.teachers import LINK_BYTES_MAX
 from tests.support.exam_world import PARTS, locate, mark, publish_exam, release
 from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
@@ -96,10 +100,82 @@ def test_a_marker_who_has_not_read_the_last_marks_gets_409_and_a_retry_succeeds(
     marks = mark(world, world.first, token=lee, points={"Comments": 2}, comments=comments)["marks"]
     assert [each["author"] for each in marks["comments"]] == ["Kim Müller", "Lee", "Lee"]
     assert list_causes(world, world.first) == [
-        "Kim Müller marked attempt 1: Design; attempt 1 waits for marks",
-        "Lee marked attempt 1: Comments",
+        "Kim Müller marked attempt 1: Design 1; attempt 1 waits for marks",
+        "Lee marked attempt 1: Comments 2",
     ]
     assert world.ask("GET", "/comments", token=kim)["comments"] == [COMMENT["text"], "Fine"]
+
+
+def test_the_history_and_the_marks_name_each_parts_points_and_author(world):
+    publish_exam(world, manual=PARTS)
+    world.solve(world.first, "v3=2")
+    mark(world, world.first, points={"Design": 3.5}, author="Tina")
+    marks = mark(world, world.first, points={"Design": 3.5, "Comments": 0}, author="Omar")["marks"]
+    assert marks["authors"] == {"Design": "Tina", "Comments": "Omar"}
+    marks = mark(world, world.first, points={"Design": 1, "Comments": None}, author="Omar")["marks"]
+    assert marks["authors"] == {"Design": "Omar"}
+    assert [each.partition(";")[0] for each in list_causes(world, world.first)] == [
+        "Tina marked attempt 1: Design 3.5",
+        "Omar marked attempt 1: Comments 0",
+        "Omar marked attempt 1: Design 3.5 to 1, Comments 0 removed",
+    ]
+
+
+def test_points_that_manual_points_override_are_saved_with_a_warning(world):
+    publish_exam(world, manual=PARTS)
+    world.solve(world.first, "v3=2")
+    world.adjust(world.first, points=1)
+    saved = mark(world, world.first, points=FULL)
+    assert (saved["marks"]["points"], len(saved["warnings"])) == (FULL, 1)
+    assert mark(world, world.first, comments=[COMMENT])["warnings"] == []
+
+
+def test_a_link_saves_comments_up_to_the_limit_of_a_student_and_then_still_points(world):
+    publish_exam(world, manual=PARTS)
+    world.solve(world.first, "v3=2")
+    link = open_link(world, "Kim")
+    path = f"{world.path}{locate(world.first, 1)}/marks"
+    comments = [COMMENT | {"text": f"{at:02}" + "é" * 1998} for at in range(65)]
+    assert len(json.dumps(comments)) < LINK_BYTES_MAX
+    assert world.call("PATCH", path, link, {"revision": 0, "comments": comments})[0] == 413
+    mark(world, world.first, token=link, comments=comments[:-1])
+    assert len(mark(world, world.first, token=link, points=FULL)["marks"]["comments"]) == 64
+
+
+def test_a_part_named_tests_has_a_column_of_its_own(world):
+    publish_exam(world, manual={"Tests": 5.0, "Tests (marked)": 1.0})
+    world.solve(world.first, "v3=2")
+    mark(world, world.first, points={"Tests": 4, "Tests (marked)": 1})
+    header, row, *_others = world.ask("GET", "/gradebook?export=1")["export"]
+    assert (len(set(header)), header[-3], row[-3:]) == (len(header), "Points: Tests", [2, 4, 1])
+
+
+@pytest.mark.parametrize("world", ["sqlite"], indirect=True)
+def test_a_step_of_marking_takes_as_many_instructions_of_the_store_in_a_class_ten_times_as_large(world):
+    publish_exam(world, manual=PARTS)
+    link = open_link(world, "Kim")
+    for credential in (world.first, world.second):
+        world.solve(credential, "v3=2")
+    mark(world, world.second, points=FULL, comments=[COMMENT])
+    named = ",".join(each.split(".")[1] for each in (world.first, world.second))
+    counts = []
+    for size in (100, 1000):
+        world.ask("POST", "/students", {"students": [{"id": f"n{at}"} for at in range(size)]})
+        steps = itertools.count()
+        connection = world.gateway.store.database.engine._db
+        connection.set_progress_handler(lambda steps=steps: next(steps) < 0, 1)
+        world.ask("GET", locate(world.first), token=link)
+        assert world.ask("GET", f"/comments?students={named}", token=link)["comments"] == [COMMENT["text"]]
+        mark(world, world.first, token=link, points={"Design": size / 1000, "Comments": 1})
+        assert len(world.ask("GET", f"/students?students={named}", token=link)["students"]) == 2
+        connection.set_progress_handler(None, 1)
+        counts.append(next(steps))
+    assert 0 < counts[1] < 1.1 * counts[0]
+
+
+@pytest.mark.parametrize("named", ["", "1,", "x", "1" * 16, ",".join(["1"] * 101)])
+def test_a_list_of_students_that_is_malformed_or_too_long_is_refused(world, named):
+    assert world.call("GET", f"{world.path}/students?students={named}", "ann")[0] == 400
 
 
 @pytest.mark.parametrize(
