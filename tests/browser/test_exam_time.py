@@ -1,16 +1,18 @@
-"""The time that is left in an exam, and extra time."""
+"""The time that is left in an exam, extra time, and the end of an exam."""
 
 from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import RulesAsked
-from cluster.api.gradebook import AdjustmentsAsked
+from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.api.gradebook import AdjustmentsAsked, CourseRulesAsked, MarksAsked
 from tests.browser.accessibility import Listener, list_barriers
 from tests.browser.pages import ExercisePage, resize
-from tests.browser.students import Class
+from tests.browser.students import CONSTANT, Class
+from tests.support.exam_world import PARTS, build_exam
 
 
 def after(**duration):
@@ -93,12 +95,74 @@ def test_a_teacher_gives_several_students_extra_minutes_once_although_a_response
     page.script("""const real = fetch; let saves = 0;
         window.fetch = async (url, options) => {
             const response = await real(url, options);
-            if (options.body?.includes('"dry_run":false') && ++saves === 2) throw new TypeError('lost');
+            if (options.body?.includes('"dry_run":false') && ++saves === 1) throw new TypeError('lost');
             return response;
         }""")
     page.click("Save")
-    page.wait_for("dialog [role=alert]", "Cy (cy): The server can't be reached. Already extended: 1 student.")
+    page.wait_for("dialog [role=alert]", "The server can't be reached")
     page.click("Save")
     page.wait_for("#notice", "2 students got 15 extra minutes.")
     extra = [group.details(each).rules.deadline - deadline for each in ("ann", "bob", "cy")]
     assert extra == [timedelta(minutes=each) for each in (15, 0, 20)]
+
+
+def test_extra_time_before_an_exam_lists_only_the_running_term_and_warns_of_nothing(browser, url):
+    group = Class.create(url, names={"bo": "Bo Kim"}, opens=after(hours=1), deadline=after(hours=2))
+    courses = group.client.courses
+    courses.archive(group.course)
+    spring = courses.create(f"Spring {group.name}")
+    group.client.exercises.change_course(group.exercise, spring.id, CourseRulesAsked())
+    courses.enrol(spring.id, [Enrolment("bo", "Bo Kim")])
+    page = group.open(browser)
+    page.click("Extra time")
+    page.click("Select all")
+    assert page.texts("fieldset label") == [f"Bo Kim (bo), {spring.name}"]
+    page.fill(minutes="5")
+    page.wait_for("#notice", "1 student got 5 extra minutes.")
+
+
+def test_submit_asks_again_if_the_deadline_passes_while_its_dialog_is_open(browser, url):
+    rules = {"deadline": after(minutes=2), "late_until": after(hours=1), "late_penalty": 50, "attempts": 3}
+    group = Class.create(url, **rules)
+    page = ExercisePage.open(browser, group.link("ann"))
+    page.click("Submit")
+    page.wait_for("dialog", "a penalty of 50%")
+    page.script("const now = performance.now.bind(performance); performance.now = () => now() + 18e4")
+    page.click("Submit now")
+    page.wait_for("dialog h2", "Submit late work?")
+    page.click("Cancel")
+    assert group.details("ann").attempts == ()
+
+
+def test_release_says_that_it_closes_an_exam_without_a_deadline(browser, url):
+    group = Class.create(url, build_exam(1, sealed=True))
+    page = group.open(browser)
+    page.click("Release…")
+    page.wait_for("#preview", "closes the exercise")
+    page.click("Release now")
+    page.wait_for("#rules", "no submissions from then on")
+    page = ExercisePage.open(browser, group.link("ann"))
+    page.wait_for("#banner", "its results were released")
+    assert not page.get("#submit").is_enabled()
+
+
+@pytest.mark.lengthy
+def test_submit_warns_that_another_attempt_may_replace_the_marked_one(browser, url):
+    group = Class.create(url, build_exam(1, manual=PARTS), release=after(hours=-1))
+    group.submit("ann", CONSTANT)
+    group.client.exercises.mark(group.exercise, group.students["ann"].number, 1, MarksAsked(0, points=PARTS))
+    page = ExercisePage.open(browser, group.link("ann"))
+    page.click("Submit")
+    page.wait_for("dialog", "until it is marked")
+
+
+def test_a_typed_comment_returns_after_escape_but_not_after_cancel(browser, url):
+    page = Class.create(url).open(browser)
+    page.click("Ann Lee")
+    page.click("Points and comment")
+    page.get("#field-comment").send_keys("Well argued", Keys.ESCAPE)
+    for kept in ("Well argued", ""):
+        page.until(lambda: not page.all("dialog"), "the dialog has closed")
+        page.click("Points and comment")
+        assert page.get("#field-comment").get_property("value") == kept
+        page.click("Cancel")

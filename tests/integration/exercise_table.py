@@ -71,6 +71,7 @@ _OF_ANN = [
     Row(f"{ONE}/students/{{student}}", (*PATCH, *JSON, *data('{"comment": "Good"}')), 200, (), "Good"),
     Row(f"{ONE}/gradebook", (), 200, (), '"columns"'),
     Row(f"{ONE}/comments", (), 200, (), '"comments"'),
+    Row(f"{ONE}/extensions", (*PATCH, *JSON, *data('{"minutes": 5, "students": []}')), 200, (), '"warnings"'),
     Row(
         f"{ONE}/students/{{student}}/attempts/1/marks",
         (*PATCH, *JSON, *data('{"revision": 0}')),
@@ -116,6 +117,7 @@ _WITH_BODIES = (
     (f"{COURSE}/students", PATCH),
     (f"{COURSE}/exercises", PATCH),
     (f"{ONE}/students", PATCH),
+    (f"{ONE}/extensions", PATCH),
     *((path, ()) for path in STUDENT_DRAFTS),
 )
 CONNECT = "/v1/student/connect"

@@ -585,6 +585,7 @@ for _route in (
 COURSE = "/v1/courses/<course>"
 
 
+EXTENSIONS = f"PATCH {EXERCISE}/extensions"
 MARKS = f"PATCH {EXERCISE}/students/<student>/attempts/<number>/marks"
 
 
@@ -630,6 +631,7 @@ def use_gradebook(route, client):
         },
         f"PATCH {COURSE}/exercises": {"remove": exercise["id"]},
         f"PATCH {EXERCISE}/students": {"erase": []},
+        EXTENSIONS: {"minutes": 5, "students": [{"number": each} for each in range(10_000 // client.scale)]},
         f"POST {EXERCISE}/students/<student>/draft": {"revision": "a"},
         f"POST {EXERCISE}/students/<student>/draft/punctual": {"revision": "a"},
         "POST /v1/teacher/links": scope,
@@ -663,6 +665,7 @@ for _route in (
     f"POST {EXERCISE}/students/<student>/draft/punctual",
 ):
     case(_route, "a course with 10,000 students", 200)(partial(use_gradebook, _route))
+case(EXTENSIONS, "10,000 unknown students", 404)(partial(use_gradebook, EXTENSIONS))
 case(MARKS, "the most comments", 409)(partial(use_gradebook, MARKS))
 
 

@@ -119,6 +119,7 @@ ROUTES = {
     ("PATCH", f"{ONE}/students/<student>"): Row(200, 404, 401, {"points": 1}),
     ("GET", f"{ONE}/gradebook"): Row(200, 404, 401),
     ("GET", f"{ONE}/comments"): Row(200, 404, 401),
+    ("PATCH", f"{ONE}/extensions"): Row(200, 404, 401, {"minutes": 5, "students": []}),
     ("PATCH", f"{ONE}/students/<student>/attempts/<number>/marks"): Row(409, 404, 401, {"revision": 0}),
     **{(method, f"{ONE}/regrade"): Row(200, 404, 401) for method in ("POST", "GET", "DELETE")},
     ("PATCH", f"{ONE}/regrade"): Row(200, 404, 401, {"version": 1}),
@@ -239,6 +240,7 @@ LINK_ROUTES = {
         [
             *(("GET", f"{ONE}{path}") for path in ("", "/students", "/gradebook", "/comments")),
             *((method, f"{ONE}/regrade") for method in ("POST", "GET", "PATCH", "DELETE")),
+            ("PATCH", f"{ONE}/extensions"),
         ],
         (200, 200, 200, 404, 200),
     ),

@@ -118,9 +118,10 @@ def reopen(target: Target, course: str | None) -> None:
 def release(target: Target, course: str | None) -> None:
     """Give students and platforms the sealed results and the marks now.
 
-    The release waits for the deadline, unless the exercise is closed. Students with a running extension
-    or with unmarked parts get their grades later. To choose a time, or to
-    seal the results again, pass --release to `exercises change`.
+    The release waits for the deadline, unless the exercise is closed. If tests are sealed and there is no
+    deadline, the release closes the exercise. Students with a running extension can still submit, and get
+    their grades later, as do those with unmarked parts. To choose a time, or to seal the results again, pass
+    --release to `exercises change`.
     """
     _change_class(target, course, {"release": datetime.now(UTC).replace(microsecond=0)})
 

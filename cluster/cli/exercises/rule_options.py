@@ -102,6 +102,8 @@ def describe_rules(rules: Rules) -> str:
         parts.append(f"hidden tests revealed {format_time(rules.reveal)}")
     if rules.release:
         parts.append(f"results released {format_time(rules.release)}")
+    if rules.closes:
+        parts.append("closed by the release")
     attempts = "any number of attempts" if rules.attempts is None else f"{rules.attempts} attempt(s)"
     return ", ".join([*parts, attempts, f"the {rules.counts} counts"])
 

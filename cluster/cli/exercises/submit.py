@@ -5,8 +5,10 @@ from __future__ import annotations
 import hashlib
 import os
 import sys
+import time
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from datetime import timedelta
 from pathlib import Path
 
 import click
@@ -20,6 +22,7 @@ from cluster.api.exercises import (
     StudentProgram,
     StudentView,
 )
+from cluster.api.times import format_time
 from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
@@ -71,12 +74,15 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     test fails.
 
     If attempts are limited, it asks before it submits several versions of a class, or code that does not
-    compile. Without a terminal, it only warns.
+    compile. It also asks before late work that loses points, and before an attempt that may replace a marked
+    one. Without a terminal, it only warns.
     """
     student = StudentClient(link)
     view = _read_view(link, is_needed=dry_run)
+    viewed = time.monotonic()
     note = _locate_note(link)
     selection = _read_note(note)
+    is_repeated = selection is not None
     if view and view.refusal and (dry_run or not selection):  # an earlier command may have come in time
         raise JobError(f"{view.title}: {view.refusal}")
     if view and not selection:
@@ -87,11 +93,13 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     _print_files(f"{view.title}: {action}" if view else action, [*files])
     if view:
         is_doubtful = (dry_run or view.attempts_left is not None) and _print_doubts(link, view, files)
+        may_ask = not (yes or dry_run) and _has_terminal()
+        if is_repeated:
+            print_advice(["if your earlier command has reached the server, the same files keep its time"])
+        _warn_of_costs(view, viewed, is_doubtful=is_doubtful, may_ask=may_ask)
         if dry_run:
             _print_as_json(view, files, None)
             return
-        if is_doubtful and not yes and _has_terminal():
-            _confirm(view)
     with _keep_note(note, selection):
         attempt = student.submit(files, wait_s=POLL_S, until_timeout=True)
     if attempt.status == "pending":
@@ -217,12 +225,39 @@ def _has_terminal() -> bool:
     return sys.stdin is not None and sys.stdin.isatty() and sys.stderr.isatty()
 
 
+def _warn_of_costs(view: StudentView, viewed: float, *, is_doubtful: bool, may_ask: bool) -> None:
+    """Warn of late work and of losing marks, and ask. `viewed` is the monotonic time of the view."""
+    replaces_marks = bool(view.manual and view.grade and not view.grade.manual)
+    if replaces_marks:
+        print_warnings(["if this attempt counts, you have no grade and see no comments until it is marked"])
+    was_late = _warn_if_late(view, viewed)
+    has_penalty = bool(view.rules.late_penalty)
+    if may_ask and (is_doubtful or replaces_marks or (was_late and has_penalty)):
+        _confirm(view)
+        if not was_late and _warn_if_late(view, viewed) and has_penalty:  # the answer took too long
+            _confirm(view)
+
+
+def _warn_if_late(view: StudentView, viewed: float) -> bool:
+    """Return whether a submission is late work now, by the gateway's clock: the student's may be wrong."""
+    rules = view.rules
+    now = view.now + timedelta(seconds=time.monotonic() - viewed)
+    if not (rules.deadline and rules.end and rules.deadline < now <= rules.end):
+        return False
+    effect = f"loses {number(rules.late_penalty)}% of its points" if rules.late_penalty else "has no penalty"
+    print_warnings([f"the deadline was at {format_time(rules.deadline)}: this is late work, and {effect}"])
+    return True
+
+
 def _confirm(view: StudentView) -> None:
-    left = view.attempts_left
-    cost = "This is your last attempt." if left == 1 else f"This uses one of your {left} remaining attempts."
+    question = []
+    if (left := view.attempts_left) == 1:
+        question.append("This is your last attempt.")
+    elif left:
+        question.append(f"This uses one of your {left} remaining attempts.")
     if view.rules.counts == "last" and view.attempts:
-        cost += " It replaces your grade, even with fewer points."
-    if not click.confirm(f"{cost} Submit anyway?", err=True):
+        question.append("It replaces your grade, even with fewer points.")
+    if not click.confirm(" ".join([*question, "Submit anyway?"]), err=True):
         raise JobError("nothing was submitted, and no attempt was used")
 
 

@@ -28,6 +28,7 @@ from cluster.teaching.exercise_server.routes.class_routes import ClassRoutes
 from cluster.teaching.exercise_server.routes.course_routes import CourseRoutes
 from cluster.teaching.exercise_server.routes.declarations import VARIABLES
 from cluster.teaching.exercise_server.routes.draft_routes import DraftRoutes
+from cluster.teaching.exercise_server.routes.extra_time_routes import ExtraTimeRoutes
 from cluster.teaching.exercise_server.routes.folder_draft_routes import FolderDraftRoutes
 from cluster.teaching.exercise_server.routes.gradebook_routes import GradebookRoutes
 from cluster.teaching.exercise_server.routes.link_routes import LinkRoutes
@@ -49,7 +50,7 @@ from cluster.telemetry.readings import exercise_readings, quota_readings
 
 _TEACHER_ROUTES = (
     *(TeacherRoutes, AuthoringRoutes, OwnerRoutes, FolderDraftRoutes, GradebookRoutes),
-    *(RegradeRoutes, CourseRoutes, ClassRoutes, AcceptanceRoutes, LinkRoutes),
+    *(RegradeRoutes, CourseRoutes, ClassRoutes, AcceptanceRoutes, ExtraTimeRoutes, LinkRoutes),
 )
 _STUDENT_BODIES = {
     ATTEMPTS: PROGRAMS,

@@ -18,7 +18,6 @@ import { confirm, menu } from "./dialogs.js";
 import { downloadProject } from "./disk.js";
 import { announce, button, el, icon, redraw, sleep } from "./dom.js";
 import {
-  deductPenalty,
   describePenalty,
   drawHistory,
   findLateEnd,
@@ -26,6 +25,7 @@ import {
   formatDate,
   formatError,
   formatScore,
+  getNetScore,
   hasPassed,
 } from "./grade-notes.js";
 import { drawAttempts, drawResult, drawRules, drawState, findFirstError } from "./grades.js";
@@ -43,6 +43,7 @@ const REFRESH_MS = 60_000;
 const PENDING_REFRESH_MS = 5000;
 /** For a while after a deadline, a student may wait for an extension. The jitter spreads a class's requests. */
 const AFTER_DEADLINE = { durationMs: 10 * 60_000, refreshMs: 9000, jitterMs: 4000 };
+const NEAR_DEADLINE_MS = 5 * 60_000;
 /** Characters of a failure's message that screen readers get. The page has the rest. */
 const SPOKEN_MAX = 300;
 const UNREACHABLE = "The server can't be reached, so this page may be out of date. It keeps trying.";
@@ -56,15 +57,27 @@ export function explainRefusal({ refusal, rules, now, attempts_left: left }) {
     return `This exercise opens on ${formatDate(rules.opens)}.`;
   if (hasPassed(findLateEnd(rules) ?? rules.deadline, now))
     return "The deadline has passed. You can still run your code, but not submit it.";
+  if (rules.closes && hasPassed(rules.closes, now))
+    return "This exercise ended when its results were released. You can still run your code, but not submit it.";
   return left === 0 ? "You have no attempts left. You can still run your code." : `${capitalize(refusal)}.`;
 }
 
 /** Return a warning if a submission would be late work; empty otherwise.
- * @param {StudentView} view */
+ * @param {Pick<StudentView, "rules" | "now">} view */
 const warnOfLateWork = ({ rules, now }) =>
   findLateEnd(rules) && hasPassed(rules.deadline, now)
     ? `The deadline has passed. A submission now is late work, with ${describePenalty(rules)}.`
     : "";
+
+/** Return a notice if late work begins so soon that the student may still be reading a dialog.
+ * @param {Pick<StudentView, "rules" | "now">} view */
+function announceLateWork({ rules, now }) {
+  if (!rules.deadline || !findLateEnd(rules)) return "";
+  const isNear = Date.parse(rules.deadline) - Date.parse(now) < NEAR_DEADLINE_MS;
+  return isNear
+    ? `After ${formatDate(rules.deadline)}, a submission is late work, with ${describePenalty(rules)}.`
+    : "";
+}
 
 /** Return the milliseconds after which a view of this age is requested again, unless an attempt is pending.
  * @type {(view: StudentView, ageMs: number) => number} */
@@ -78,11 +91,12 @@ export function chooseRefreshDelay({ rules, now, student }, ageMs) {
 }
 
 /** Return an attempt's points with the first reason for missing ones, for screen readers.
- * @type {(attempt: Attempt, rules: Rules) => string} */
-function describeAttempt({ result, timeout, late, sealed }, rules) {
+ * @param {Attempt} attempt */
+function describeAttempt({ number, result, timeout, after_penalty, sealed }) {
   if (timeout) return `A test has reached its time limit${timeout.location && ` at ${timeout.location}`}.`;
   if (!result) return "Submitted.";
-  if (sealed) return `Submitted. Results are sealed. ${findFirstError(result.compiler)}`.trim();
+  const withheld = number ? "Results are sealed" : "Practice runs only the visible tests";
+  if (sealed) return `Submitted. ${withheld}. ${findFirstError(result.compiler)}`.trim();
   if (result.points === null)
     return `Not graded. ${capitalize(result.message)}. ${result.compiler.slice(0, SPOKEN_MAX)}`.trim();
   const test = result.tests.find(({ passed }) => !passed);
@@ -95,7 +109,7 @@ function describeAttempt({ result, timeout, late, sealed }, rules) {
     part && `${part.name}: ${part.summary}`,
   ].find(Boolean);
   const isFull = result.points >= result.points_max;
-  return `${formatScore(deductPenalty({ ...result, late }, rules))}. ${isFull ? "" : (reason ?? "").slice(0, SPOKEN_MAX)}`.trim();
+  return `${formatScore(getNetScore({ ...result, after_penalty }))}. ${isFull ? "" : (reason ?? "").slice(0, SPOKEN_MAX)}`.trim();
 }
 
 /** Return all that a view says about the result of an attempt. If it changes, the shown result is stale.
@@ -336,7 +350,7 @@ export class Assignment {
     const { workspace } = this.#playground;
     const [score, ...details] = drawResult(attempt, workspace, this.#view);
     this.#result.replaceChildren(head, score, ...drawMarks(attempt, this.#view, workspace), ...details);
-    this.#announce(describeAttempt(attempt, this.#view.rules));
+    this.#announce(describeAttempt(attempt));
     if (attempt.status === "pending") this.#explainWait();
   }
 
@@ -381,16 +395,25 @@ export class Assignment {
     }
   }
 
+  /** Return the rules with the gateway's present time. The view's own time may be a minute old. */
+  #readClock() {
+    const { rules, now } = this.#view;
+    return { rules, now: new Date(Date.parse(now) + performance.now() - this.#viewTime).toISOString() };
+  }
+
+  /** @returns {Promise<boolean>} */
   async #confirm() {
-    const { attempts_left: left, attempts, rules, grade } = this.#view;
-    const late = warnOfLateWork(this.#view);
+    const { attempts_left: left, attempts, rules, grade, manual } = this.#view;
+    const late = warnOfLateWork(this.#readClock());
+    const isMarked = manual && grade && !grade.manual;
     const { doubt } = this.#draftPanel;
     const { sameAttempt } = this.#reminder;
-    if (left === null && !late && !doubt && !sameAttempt) return true;
+    if (left === null && !late && !doubt && !sameAttempt && !isMarked) return true;
     const text = [
       sameAttempt && `You have submitted this code already, as attempt ${sameAttempt}.`,
       doubt,
-      late,
+      late || announceLateWork(this.#readClock()),
+      isMarked && "If this attempt counts, you have no grade and see no comments until it is marked.",
       left !== null &&
         (left === 1 ? "This is your last attempt." : `This uses one of your ${left} remaining attempts.`),
       rules.counts === "last" &&
@@ -399,7 +422,11 @@ export class Assignment {
         "It replaces your grade, even with fewer points.",
       this.#playground.workspace.hasErrors && "Your code has compile errors.",
     ];
-    return confirm(this.#root, "Submit your code?", text.filter(Boolean).join(" "), "Submit now");
+    const title = late ? "Submit late work?" : "Submit your code?";
+    if (!(await confirm(this.#root, title, text.filter(Boolean).join(" "), "Submit now"))) return false;
+    // The deadline may have passed, or the penalty changed, while the dialog was open.
+    const current = warnOfLateWork(this.#readClock());
+    return !current || current === late || this.#confirm();
   }
 
   async #submit() {

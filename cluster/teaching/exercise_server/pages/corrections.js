@@ -62,9 +62,10 @@ export function editRules({ root, gateway }, group) {
 
 /** Release the sealed results. `now` is the gateway's time, since the teacher's clock may be wrong.
  * @type {(page: TeacherPage, group: RuleGroup, now: string) => Promise<unknown>} */
-export function releaseResults({ root, gateway }, { path, audience }, now) {
-  const text =
-    "Students then see their results and marks, and a learning platform gets the grades. An unmarked student gets the grade once it is marked. The release waits for each student's deadline.";
+export function releaseResults({ root, gateway }, { path, audience, rules }, now) {
+  // Without a deadline, the gateway's preview says whether the release closes the exercise.
+  const waiting = rules.deadline ? " The release waits for each student's deadline." : "";
+  const text = `Students then see their results and marks, and a learning platform gets the grades. An unmarked student gets the grade once it is marked.${waiting}`;
   const form = { title: `Release the results for ${audience}?`, text, action: "Release now" };
   return confirmChange(root, form, (more) => gateway.call("PATCH", path, { release: now, ...more }));
 }

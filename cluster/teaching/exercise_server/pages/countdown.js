@@ -63,7 +63,7 @@ export class Countdown {
     const isFirst = !this.#sync.gateway;
     this.#sync = { gateway: Date.parse(now), page: performance.now() };
     this.#isLate = hasPassed(rules.deadline, now);
-    const end = refusal ? null : this.#isLate ? findLateEnd(rules) : rules.deadline;
+    const end = refusal ? null : this.#isLate ? findLateEnd(rules) : (rules.deadline ?? rules.closes ?? null);
     const isMoved = end !== this.#end && !isFirst;
     this.#end = end;
     if (end && isMoved) announce(this.#root, `Submit by ${formatDate(end)}.`);

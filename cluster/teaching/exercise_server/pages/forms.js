@@ -154,7 +154,7 @@ export const INTERRUPTED = "interrupted";
  * @type {Map<string, string[]>} */
 const interrupted = new Map();
 
-/** Warn before a reload loses a long text of a form, and bring it back after the browser's Back button.
+/** Warn before a reload loses a long text of a form, and bring it back after Escape or the browser's Back button.
  * @type {(dialog: HTMLDialogElement, title: string) => void} */
 function keepTexts(dialog, title) {
   const key = JSON.stringify([history.state, title]);
@@ -165,9 +165,13 @@ function keepTexts(dialog, title) {
   /** @param {Event} event */
   const warn = (event) => isEdited() && event.preventDefault();
   window.addEventListener("beforeunload", warn);
+  let isEscaped = false;
+  dialog.addEventListener("cancel", (event) => {
+    isEscaped = !event.defaultPrevented;
+  });
   dialog.addEventListener("close", () => {
     window.removeEventListener("beforeunload", warn);
-    if (dialog.returnValue === INTERRUPTED && isEdited())
+    if ((isEscaped || dialog.returnValue === INTERRUPTED) && isEdited())
       interrupted.set(
         key,
         areas.map(({ value }) => value),
@@ -196,6 +200,7 @@ export async function showForm(parent, { title, text, content, action, send }) {
     actions,
   });
   exit.before(progress);
+  dialog.addEventListener("cancel", (event) => exit.disabled && event.preventDefault());
   keepTexts(dialog, title);
   /** @type {Promise<T | null>} */
   let sending = Promise.resolve(null);
@@ -215,7 +220,6 @@ export async function showForm(parent, { title, text, content, action, send }) {
       progress.textContent = "";
     }
   };
-  dialog.addEventListener("cancel", (event) => exit.disabled && event.preventDefault());
   form.addEventListener("submit", (event) => {
     event.preventDefault();
     if (!exit.disabled) sending = submit();

@@ -148,7 +148,7 @@ export class GradebookScreen {
     );
     this.table.show(this.#rows, columns, [...Object.values(FILTERS), ...labels.map(filterFailing)]);
     const groups = listRuleGroups(book.exercise, this.#page.view.course?.id ?? this.#place.course);
-    redraw(this.#changes, ...this.#drawChanges(groups, book.now));
+    redraw(this.#changes, ...this.#drawChanges(book.exercise, groups, book.now));
     this.#drawCourses(book.exercise);
     this.#drawRegrade(book.exercise, regrade);
     this.#drawDoubts(book.exercise);
@@ -161,8 +161,8 @@ export class GradebookScreen {
   }
 
   /** Nothing changes an archived course.
-   * @type {(groups: RuleGroup[], now: string) => (HTMLElement | string)[]} */
-  #drawChanges(groups, now) {
+   * @type {(exercise: Exercise, groups: RuleGroup[], now: string) => (HTMLElement | string)[]} */
+  #drawChanges(exercise, groups, now) {
     const open = groups.filter(({ course }) => !course?.archived);
     if (!open.length) return [];
     const page = this.#page;
@@ -180,11 +180,7 @@ export class GradebookScreen {
       this.#rows.some(FILTERS.unmarked.accepts) ? button({ class: "primary" }, mark, "Mark") : "",
       sealed.length ? drawChoice("Release…", sealed, release) : "",
       drawChoice("Rules", open, (group) => this.#finish(editRules(page, group), "The rules were saved.")),
-      button(
-        {},
-        () => this.#finish(giveExtraTime(page, this.#place.exercise ?? "", this.table.listed)),
-        "Extra time",
-      ),
+      button({}, () => this.#finish(giveExtraTime(page, exercise, this.table.listed)), "Extra time"),
       button({}, () => this.#reviewRegrade(), "Regrade"),
     ];
   }

@@ -160,7 +160,7 @@ const listUnexplained = ({ tests, compiler }) =>
 
 /** With `manual` parts, the result's points are only those of the tests.
  * @type {(attempt: Attempt, workspace: SourceView, record: Pick<StudentView, "rules" | "manual">) => (HTMLElement | string)[]} */
-export function drawResult({ result, timeout, late, sealed }, workspace, { rules, manual }) {
+export function drawResult({ number, result, timeout, late, sealed }, workspace, { rules, manual }) {
   if (!result && timeout) return [drawTimeout(timeout, workspace)];
   if (!result)
     return [
@@ -178,12 +178,17 @@ export function drawResult({ result, timeout, late, sealed }, workspace, { rules
     `This is late work: ${formatScore(result)}, with ${describePenalty(rules)}.`;
   const label = sealed ? () => "" : chooseLabels(result);
   const headline = sealed
-    ? "Results are sealed"
+    ? number
+      ? "Results are sealed"
+      : "Practice runs only the visible tests"
     : formatScore({ points, points_max }) + (manual ? " for the tests" : "");
   const passed = tests.filter((test) => test.passed).length;
   const listed = listUnexplained(result);
   const blocked = tests.length - listed.length;
-  const nothingRan = blocked > 0 && listed.every(({ verdict }) => ["not_run", "skipped"].includes(verdict));
+  // A hidden test only says that it has failed, even if it did not compile.
+  const nothingRan =
+    blocked > 0 &&
+    listed.every(({ verdict, hidden }) => ["not_run", "skipped", hidden && "failed"].includes(verdict));
   const cause = nothingRan
     ? "No test could run, because of a compile error."
     : `${count(blocked, "test")} could not run, because of a compile error.`;

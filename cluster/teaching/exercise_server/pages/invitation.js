@@ -43,7 +43,11 @@ export async function invite({ root, gateway }, { exercise, course }, subject) {
     invited.append(...here.map((one) => drawInvitation(gateway, one)));
   };
   const content = [
-    el("p", {}, "Whoever has the link can change grades, and read code and sealed results."),
+    el(
+      "p",
+      {},
+      "Whoever has the link, even an assistant, can change grades and rules, read code and sealed results, and release the results, which ends an exam without a deadline.",
+    ),
     labelField("name", "Name", name, "Each change that is made with the link gets this name."),
     ...[role, validity].map(drawField),
     invited,

@@ -39,7 +39,8 @@ export function listRuleGroups({ id: exercise, courses, students, rules, needs_r
 export function drawRuleGroup({ rules, needsRelease, course }) {
   const attempts = `${rules.attempts ?? "Any number"}; the ${rules.counts} one counts`;
   const postponed = findLateEnd(rules) ? ", but not during late work" : "";
-  const waiting = rules.deadline ? ", to each student who can no longer submit" : "";
+  const closing = rules.closes ? "; no submissions from then on, except with an extension" : "";
+  const waiting = rules.deadline ? ", to each student who can no longer submit" : closing;
   return drawFacts([
     ["State", course?.archived ? "Archived" : rules.closed && "Closed"],
     ["Opens", rules.opens && formatDate(rules.opens)],

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import operator
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -66,6 +65,7 @@ from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, draw_id
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 from cluster.teaching.exercise_server.store.scratch import Extent
+from cluster.teaching.scoring.published.comparison import have_same_tests
 from cluster.teaching.scoring.published.version import describe_task
 
 EXERCISE = f"{EXERCISES}/<exercise>"
@@ -111,10 +111,11 @@ class Publisher(Endpoints):
         published = await call.with_current_grades(prepare)
         if not asked.dry_run:
             self._catalog.put(published.id, published.version, loaded)
+            self._queue.wake()  # for the regrade that the publication may have prepared
         return published
 
     async def _find_same_tests(self, call: TeacherCall, name: str, loaded: LoadedVersion) -> set[int]:
-        """Return the versions in use that differ from a new one at most in their statements."""
+        """Return the versions in use that give the same results as a new one."""
 
         def read(transaction: Transaction) -> set[tuple[str, int]]:
             record = transaction.find_named(name)
@@ -130,7 +131,7 @@ class Publisher(Endpoints):
         for exercise, number in await call.transact(read, is_reading=True):
             with suppress(ConfigError, Unavailable):  # an unreadable version counts as different
                 stored = await self._catalog.get(exercise, number)
-                compare = partial(operator.eq, stored.version.rubric, loaded.version.rubric)
+                compare = partial(have_same_tests, stored.version.rubric, loaded.version.rubric)
                 if await call.offload(loaded.weight, compare):
                     found.add(number)
         return found

@@ -16,6 +16,7 @@ from cluster.teaching.exercise_server.service.rules import is_revealed
 from cluster.teaching.exercise_server.service.sessions import Session
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.store.attempts import StoredResults
+from cluster.teaching.scoring.gradebook.grades import show_penalty
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.published.concealment import conceal_failures
 from cluster.teaching.scoring.published.results import PRACTICE_ONLY, SEALED, Stage
@@ -83,7 +84,8 @@ class Disclosure:
         """Add the attempts, the grade and its history to a view that has none."""
         if (standing := self.standing) is None:
             return view
-        view = replace(view, attempts=tuple(map(self._summarize, standing.attempts)))
+        shown = (show_penalty(self._summarize(each), standing.rules) for each in standing.attempts)
+        view = replace(view, attempts=tuple(shown))
         view = disclose_grade(view, standing, self.session.now)
         if not view.sealed:
             changes = _summarize_sealed(history, standing.seal.grade)
@@ -103,7 +105,7 @@ class Disclosure:
         standing = self.standing
         if standing and standing.seal.grade <= self.session.now and standing.grade:
             shown = replace(shown, marks=standing.find_marks(attempt.number) or UNSET)
-        return shown
+        return show_penalty(shown, self.session.rules)
 
     def shows_timeout(self, location: str | None) -> bool:
         """Whether a pending attempt reports its timeout. One without a location may be a hidden test's."""

@@ -274,7 +274,12 @@ class Term:
         return self.ask("POST", "/v1/exercises", publication, has_preview=True)
 
     def manage(self):
-        self.ask("PATCH", EXERCISE, {"counts": "last"}, has_preview=True)
+        rules = {"counts": "last", "deadline": self._world.format_time(3600)}
+        self.ask("PATCH", EXERCISE, rules, has_preview=True)
+        students = [
+            {"number": each["number"]} for each in self.ask("GET", f"{EXERCISE}/students")["students"]
+        ]
+        self.ask("PATCH", f"{EXERCISE}/extensions", {"minutes": 5, "students": students}, has_preview=True)
         self.ask("PATCH", STUDENT, {"points": 1}, has_preview=True)
         comment = {"file": "Main.java", "line": 1, "text": "Good"}
         self.ask("PATCH", f"{STUDENT}/attempts/<number>/marks", {"revision": 0, "comments": [comment]})
