@@ -212,6 +212,7 @@ class CheckReport(msgspec.Struct, frozen=True):
         statement: as in a `StatementPreview`.
         files, attachments: those in the students' editor, and the paths of the statement's public files.
         faulty: the names of the faulty versions.
+        starter: what the unchanged starter code earns, as a sentence; empty if there is no such code.
     """
 
     title: str
@@ -226,6 +227,7 @@ class CheckReport(msgspec.Struct, frozen=True):
     attachments: tuple[str, ...]
     faulty: tuple[str, ...]
     roles: tuple[FileUse, ...]
+    starter: str = ""
 
 
 class PublishedFolder(msgspec.Struct, frozen=True):

@@ -42,13 +42,10 @@ from cluster.teaching.class_grading.students.submissions import find_submissions
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import list_notes
-from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.gate import collect_doubts, require_certainty
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.prompt_hints import guess_prompts
 from cluster.teaching.scoring.tasks.result_cache import Store
 
 EXIT_UNFINISHED = 75
@@ -258,7 +255,7 @@ def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -
     reference = Submission(student, assignment.solution, is_reference=True)
     (result,) = _grade_all(gateway, assignment, [reference], folder, again=again)
     if result.rubric:
-        _print_outputs(result.rubric.assignment)
+        output.print_outputs(result.rubric.assignment)
     output.print_tests(result)
     print_grades_as_json(assignment, folder, [result])
     click.echo(f"{result.name.capitalize()} has {points_of(result)}")
@@ -335,18 +332,3 @@ def _grade_all(
         except KeyboardInterrupt:
             count = f"{done} of {len(submissions)} are graded"
             raise Unavailable(f"interrupted: {count}; run the same command again to continue") from None
-
-
-def _print_outputs(assignment: Assignment) -> None:
-    """Print the class that all tests start, and each input with the output that the solution has given it."""
-    if main_class := assignment.settings.common_main_class:
-        click.echo(shown(f"Input/output tests start {main_class}"))
-    cases = [case for case in assignment.cases if case.is_derived]
-    if cases:
-        click.echo("The solution defines these outputs:")
-    for case in cases:
-        lines = [*describe_input(case).splitlines(), *describe_expected(case)]
-        click.echo(shown("\n".join([f"  {case.name}", *(f"    {line}" for line in lines)])))
-    prompts = {tuple(guess_prompts(assignment, case)) for case in cases if not case.call}
-    if len(prompts) == 1 and (common := prompts.pop()):
-        click.echo(shown(f"If students may word prompts differently, write {offer('prompts', common)}"))

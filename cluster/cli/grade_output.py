@@ -18,10 +18,13 @@ from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
+from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
+from cluster.teaching.scoring.points.prompt_hints import guess_prompts
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weights import describe_points
 
@@ -72,6 +75,21 @@ def print_warnings(warnings: Iterable[Notice]) -> None:
 def print_points(rubric: Rubric) -> None:
     """Print where the points come from."""
     click.echo(shown(f"Points: {describe_points(rubric)}"))
+
+
+def print_outputs(assignment: Assignment) -> None:
+    """Print the class that all tests start, and each input with the output that the solution has given it."""
+    if main_class := assignment.settings.common_main_class:
+        click.echo(shown(f"Input/output tests start {main_class}"))
+    cases = [case for case in assignment.cases if case.is_derived]
+    if cases:
+        click.echo("The solution defines these outputs:")
+    for case in cases:
+        lines = [*describe_input(case).splitlines(), *describe_expected(case)]
+        click.echo(shown("\n".join([f"  {case.name}", *(f"    {line}" for line in lines)])))
+    prompts = {tuple(guess_prompts(assignment, case)) for case in cases if not case.call}
+    if len(prompts) == 1 and (common := prompts.pop()):
+        click.echo(shown(f"If students may word prompts differently, write {offer('prompts', common)}"))
 
 
 def print_files(assignment: Assignment) -> None:

@@ -271,8 +271,8 @@ class Client:
             on_verified: gets the grade of the solution, as for `advise_time_limit`.
 
         Raises:
-            ConfigError: as for `grade`; also if the solution loses points, or the starter code earns all.
-                An exercise whose files are too large for the gateway is refused before any upload.
+            ConfigError: as for `grade`; also if the solution loses points, or the starter code earns more
+                than half. An exercise whose files are too large for the gateway is refused before any upload.
         """
         from cluster.teaching.authoring.publication import prepare_version  # other calls don't need it
 

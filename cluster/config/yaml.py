@@ -198,13 +198,11 @@ class RepeatedKey(NamedTuple):
 
     Attributes:
         place: such as `$.limits.cpu_s`.
-        is_scalar: neither value is a list or a mapping.
     """
 
     place: str
     first_line: int
     last_line: int
-    is_scalar: bool
 
     @property
     def problem(self) -> str:
@@ -231,8 +229,7 @@ def find_repeated_keys(text: str) -> Iterator[RepeatedKey]:
             line = key.start_mark.line + 1
             first_line, first = earlier.get(key.value, (line, value))
             if first is not value and written(first) != written(value):
-                is_scalar = isinstance(first, yaml.ScalarNode) and isinstance(value, yaml.ScalarNode)
-                yield RepeatedKey(f"{place}.{one_line(key.value)}", first_line, line, is_scalar)
+                yield RepeatedKey(f"{place}.{one_line(key.value)}", first_line, line)
             earlier[key.value] = line, value
 
 

@@ -136,6 +136,22 @@ def test_check_offers_a_doubt_as_a_choice_and_writes_the_answer(browser, url):
 
 
 @pytest.mark.lengthy
+def test_check_asks_about_starter_code_with_most_points_and_shows_its_points(browser, url):
+    page = AuthorPage.start(browser, url)
+    page.begin(TEMPLATES["calls"])
+    page.select("Starter code")
+    page.wait_for(".cm-content", "return -1")
+    page.paste(read_template("calls")["solution/Words.java"].decode().replace("AEIOU", ""))
+    page.click("Publish")
+    page.wait_for("#refusal .doubt", "2 of 3 points")
+    page.all(".doubt input")[1].click()  # students are meant to get these points
+    page.click("Apply and check again")
+    page.wait_for("#passed", "The starter code earns 2 of 3 points")
+    page.click("Publish")
+    page.wait_for("dialog", "The starter code earns 2 of 3 points")
+
+
+@pytest.mark.lengthy
 def test_forbidden_use_costs_no_attempt_and_waits_for_the_owners_answer(browser, url):
     name = make_unique_name()
     page = AuthorPage.start(browser, url)

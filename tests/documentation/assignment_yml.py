@@ -12,8 +12,7 @@ from cluster.teaching.scoring.model.settings import Settings
 from tests.documentation.markdown import GENERATED, read_attributes, to_cell
 
 _INTRODUCTION = """`assignment.yml` lies at the top of an assignment's folder. The file and each key at its
-top level are optional. An unknown key is an error. Of a repeated key, the last value counts, with a warning;
-a repeated list, map or key of protection is an error.
+top level are optional. An unknown key is an error, and so is a key that appears twice with different values.
 `javacluster grade --check FOLDER` shows the effect of your settings.
 
 ```yaml

@@ -4,7 +4,7 @@ import pytest
 
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
-from cluster.teaching.scoring.parts.rules.equivalents import EQUIVALENTS
+from cluster.teaching.scoring.model.equivalents import EQUIVALENTS
 from cluster.wire.jobs import Options, Program, Source, UnitTests
 from cluster.wire.uses import ApiRemark, UseSearch
 from tests.support.libraries import needs_libraries
@@ -173,5 +173,5 @@ def test_names_are_checked_against_the_whole_jdk_the_libraries_and_the_sources(j
 
 
 def test_each_suggested_equivalent_can_be_forbidden(java):
-    names = [name for group in EQUIVALENTS for name in group]
+    names = sorted(set(EQUIVALENTS).union(*EQUIVALENTS.values()))
     assert search(java, [], *names, check_names=True).uses.remarks == ()

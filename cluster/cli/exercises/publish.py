@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
@@ -20,7 +20,7 @@ from cluster.cli.exercises.rule_options import format_link, list_changes, print_
 from cluster.cli.exercises.tables import count_changed_grades, print_preview
 from cluster.cli.exercises.targets import check_course_name, connect, select_course
 from cluster.cli.exercises.version_options import Options, inherit_options, read_kept_files
-from cluster.cli.grade_output import print_points, print_warnings
+from cluster.cli.grade_output import print_outputs, print_points, print_warnings
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
@@ -32,6 +32,7 @@ from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.projects.named_paths import refuse_outside_paths
 from cluster.teaching.assignments.folder import read_stated_settings
 from cluster.teaching.assignments.zipped import name_origin
+from cluster.teaching.authoring.starter_points import describe_starter
 from cluster.teaching.scoring.gradebook.change_warnings import check_deadline
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses
 from cluster.teaching.scoring.gradebook.student_identity import fold_id
@@ -70,7 +71,8 @@ from cluster.teaching.scoring.statement.attachments import detect_image_type
 @click.option(
     "--dry-run",
     is_flag=True,
-    help="Run the checks, and list what students would see and what would change, but publish nothing.",
+    help="Run the checks, and list the solution's outputs, what students would see and what would change, "
+    "but publish nothing.",
 )
 @click.option("--yes", is_flag=True, help="Let another task replace one that has attempts or kept files.")
 @part_option
@@ -126,7 +128,9 @@ def publish(
     if kept:
         version = keep_folder(version, kept)
         cluster.exercises.check_size(version)
-    _print_version(version)
+    if dry_run:
+        print_outputs(version.rubric.assignment)
+    _print_version(version, verified)
     for grade in verified:
         print_advice(cluster.advise_time_limit(grade))
     print_warnings(name_origin(warnings, source, assignment))
@@ -144,7 +148,9 @@ def publish(
             raise ConfigError(shown(f"nothing was published: to replace {name}, pass --yes"))
         click.confirm(shown(f"Replace {name}?"), abort=True, err=True)
     asked = RulesAsked(**changes)
-    send = partial(cluster.exercises.publish, name, version, asked, course=selected.name, course_id=selected.id)
+    send = partial(
+        cluster.exercises.publish, name, version, asked, course=selected.name, course_id=selected.id
+    )
     exercise = publish_with_parts(send, parts)
     _report(exercise, is_dry_run=False)
     print_exercise(url, exercise)
@@ -161,7 +167,7 @@ def publish(
         )
 
 
-def _print_version(version: Version) -> None:
+def _print_version(version: Version, verified: Sequence[Grade]) -> None:
     rubric = version.rubric
     hidden = sum(item.hidden for item in rubric.items)
     faulty = len(rubric.assignment.faulty)
@@ -173,6 +179,9 @@ def _print_version(version: Version) -> None:
         + f"; {number(version.total)} {'point' if version.total == 1 else 'points'}"
     )
     print_points(rubric)
+    for grade in verified:
+        if grade.rubric and (starter := describe_starter(grade.rubric)):
+            click.echo(starter)
     verdicts = (
         "the verdicts of visible tests (the others are sealed)"
         if version.seal

@@ -21,6 +21,7 @@ from cluster.teaching.authoring.channel import Channel
 from cluster.teaching.authoring.cluster_calls import ClusterCalls
 from cluster.teaching.authoring.folder_files import write_directory
 from cluster.teaching.authoring.publication import prepare_version
+from cluster.teaching.authoring.starter_points import describe_starter
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.settings import find_settings_file
 from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
@@ -116,6 +117,7 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
         attachments=tuple(each.id for each in attachments.values()),
         faulty=tuple(each.name for each in rubric.assignment.faulty),
         roles=_list_roles(read[0]),
+        starter=describe_starter(verified[0].rubric or rubric),
     )
     return CheckedFolder(content, report)
 

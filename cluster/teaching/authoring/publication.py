@@ -15,6 +15,7 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import read_statement
 from cluster.teaching.assignments.student_files import add_empty_starters, select_student_files
 from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
+from cluster.teaching.authoring.starter_points import doubt_starter
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -51,7 +52,7 @@ def prepare_version(
 
     Raises:
         ConfigError: `grade` would refuse it, the solution loses points, the tests need an unresolved
-            dependency, or students would get a solution.
+            dependency, or the starter code earns more than half of the points.
     """
     with unpack_assignment(folder) as source:
         version, warnings = _prepare(source, grade_all, shown, on_read, on_verified, protected=protected)
@@ -106,6 +107,7 @@ def _prepare(
     version, unshown = attach_files(version, grade.rubric, folder, statement)
     notices: list[Notice] = [
         *grade.doubts,
+        *doubt_starter(grade.rubric),
         *warnings,
         *unshown,
         *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),

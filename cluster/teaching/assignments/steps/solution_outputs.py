@@ -19,6 +19,7 @@ from cluster.teaching.assignments.steps import main_classes, solution_checks
 from cluster.teaching.assignments.steps.file_settings import find_file_settings, review_files
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
 from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
+from cluster.teaching.assignments.steps.solution_crashes import doubt_crashes
 from cluster.teaching.assignments.steps.solution_runs import (
     Solution,
     SolutionRun,
@@ -26,7 +27,7 @@ from cluster.teaching.assignments.steps.solution_runs import (
     clear_expected,
     count_passed,
 )
-from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment
+from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -119,7 +120,9 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
         differences.update(solution_checks.find_variations(assignment, runs, reruns))
     if differences:
         assignment = assignment.with_warnings(solution_checks.doubt_variations(assignment, differences))
-    assignment = assignment.with_cases(run.complete_case() for run in runs)
+    supplied = [(each.name, each.text) for each in assignment.select(Role.PROVIDED, Role.FALLBACK)]
+    crashes = doubt_crashes(runs, [*solution.contents.sources.items(), *supplied])
+    assignment = assignment.with_warnings(*crashes).with_cases(run.complete_case() for run in runs)
     return main_classes.prefer_started_class(assignment, runs)
 
 

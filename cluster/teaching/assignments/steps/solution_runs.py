@@ -68,10 +68,15 @@ class SolutionRun:
         return is_long or bool(self.result.files_omitted)
 
     @property
+    def call_text(self) -> str:
+        """The test's call in one line; empty if it has none. Spaces within a string stay as they are."""
+        return " ".join(map(str.strip, self.case.call.text.strip().splitlines())) if self.case.call else ""
+
+    @property
     def label(self) -> str:
         """The test's name in messages."""
         if self.case.call:
-            return f"`{shorten(' '.join(self.case.call.text.split()))}`"
+            return f"`{shorten(self.call_text)}`"
         return f"test {self.case.name}"
 
     def passes(self, compare: CompareSettings) -> bool:

@@ -303,7 +303,7 @@ class Verifier:
         return rubric.with_warnings(*warnings)
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
-        """Record in the rubric whether the unchanged starter code earns every point."""
+        """Record in the rubric what the unchanged starter code earns."""
         starter = baseline.starter_of(self._assignment)
         if not starter:
             return rubric

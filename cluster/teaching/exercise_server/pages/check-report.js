@@ -14,6 +14,9 @@ export function summarizeReport({ tests, points_max }) {
   return `${count(tests.length, "test")}, ${hidden} hidden, ${countPoints(points_max)}`;
 }
 
+/** @param {CheckReport} report */
+export const drawStarter = ({ starter }) => (starter ? el("p", {}, `${starter}.`) : "");
+
 /** Return a sentence for those who can't see the report; empty if it has no warnings.
  * @param {CheckReport} report */
 export const mentionWarnings = ({ warnings }) =>
@@ -54,6 +57,7 @@ export function drawReport({ report, exercise }) {
       { id: "passed" },
       el("h2", { class: "good" }, icon("check"), "Ready to publish"),
       el("p", {}, `${summarizeReport(report)} (${report.points})`),
+      drawStarter(report),
     ),
     ...drawRemarks([...report.warnings, ...exercise.warnings]),
     el(

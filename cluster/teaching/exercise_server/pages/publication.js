@@ -8,7 +8,7 @@ import {
   nameClass,
   PRACTISING,
 } from "./audience.js";
-import { drawRemarks, mentionWarnings, summarizeReport } from "./check-report.js";
+import { drawRemarks, drawStarter, mentionWarnings, summarizeReport } from "./check-report.js";
 import { button, el } from "./dom.js";
 import {
   createNameInput,
@@ -76,6 +76,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
   const practiceText = "Practice link: anyone who has it can submit, and nothing is recorded";
   const content = [
     el("p", { class: "muted" }, `${summarizeReport(report)}.`),
+    drawStarter(report),
     drawWarnings(report),
     labelName(name),
     ...course.fields,
@@ -97,6 +98,7 @@ export function publishNextVersion({ page }, { exercise, report }, publish) {
     el("p", {}, text),
     labelName(name),
     el("div", { id: "audience" }, ...drawAudience(listViewers(exercise))),
+    drawStarter(report),
     drawWarnings(report),
     el("div", { id: "preview" }, ...drawPreview(exercise)),
   ];

@@ -37,6 +37,11 @@ def confirm(subject: str, meaning: str, kind: type[Answer] = Answer) -> Answer:
     return kind(meaning, {_CONFIRMED: [subject]})
 
 
+def confirm_all(subjects: Iterable[str], meaning: str) -> Answer:
+    """Act as `confirm` for a doubt about several subjects. The doubt stands until each is confirmed."""
+    return Answer(meaning, {_CONFIRMED: [*subjects]})
+
+
 def confirm_for_student(subject: str, meaning: str) -> Answer:
     """Return a confirmation of what one student has submitted. The gate adds the name with `address`."""
     return confirm(subject, meaning, _Personal)
@@ -95,7 +100,8 @@ def apply_answers(settings: Settings, answers: Iterable[Answer]) -> dict[str, An
     changed: dict[str, Any] = {}
     for answer in answers:
         for key, change in answer.settings.items():
-            changed[key] = _merge(changed.get(key, _read_long_form(settings, key)), change)
+            merge = _merge_rules if key == "rules" else _merge
+            changed[key] = merge(changed.get(key, _read_long_form(settings, key)), change)
     return changed
 
 
@@ -112,6 +118,31 @@ def _to_plain(value: Any) -> Any:
     if isinstance(value, msgspec.Struct):
         return {name: _to_plain(each) for name, each in list_given(value).items() if each != {}}
     return [_to_plain(each) for each in value] if isinstance(value, tuple) else value
+
+
+def _merge_rules(present: Any, change: Any) -> Any:
+    """Act as `_merge`, but let a rule extend the rule that forbids the same name first.
+
+    As two rules, they would cost the penalty twice.
+    """
+    if not isinstance(present, list) or not isinstance(change, list | tuple):
+        return _merge(present, change)
+    rules = [*present]
+    for added in change:
+        first = _list_names(added, "forbid")[:1]
+        at = next((at for at, rule in enumerate(rules) if _list_names(rule, "forbid")[:1] == first), None)
+        if not first or at is None:
+            rules.append(added)
+        else:
+            for key in ("forbid", "allow"):
+                if names := _merge(_list_names(rules[at], key), _list_names(added, key)):
+                    rules[at] = {**rules[at], key: names}
+    return rules
+
+
+def _list_names(rule: Any, key: str) -> list[Any]:
+    names = rule.get(key, []) if isinstance(rule, Mapping) else []
+    return [*names] if isinstance(names, list | tuple) else [names]
 
 
 def _merge(present: Any, change: Any) -> Any:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import attrs
 
+from cluster.api.doubts import Doubt
 from cluster.formatting import number
 from cluster.teaching.scoring.model.verdict import Verdict
 
@@ -34,7 +35,7 @@ class Finding:
 
 @attrs.frozen
 class Part:
-    """The result of one part for one submission. Students see all of it but `trouble`.
+    """The result of one part for one submission. Students see all of it but `trouble` and `doubts`.
 
     Attributes:
         points: before `out_of` applies; negative for a deduction. None leaves the submission without a grade.
@@ -43,6 +44,7 @@ class Part:
         trouble: why the part was not graded, for the teacher.
         forfeits: the submission loses the points of all other parts.
         job_verdict: that of the job whose failure leaves `points` unknown, such as `worker_lost`.
+        doubts: why it may have to deduct more points.
     """
 
     name: str
@@ -54,6 +56,7 @@ class Part:
     trouble: str = ""
     forfeits: bool = False
     job_verdict: Verdict | None = None
+    doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False, kw_only=True)
 
     @property
     def is_failure(self) -> bool:

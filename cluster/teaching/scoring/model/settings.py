@@ -41,11 +41,6 @@ _LOCALE = re.compile(r"[A-Za-z]{2,3}(?:[_-](?:[A-Za-z]{2}|[0-9]{3}))?")
 _PART_NAME = re.compile(r"[^\x00-\x1f\x7f]{1,60}")
 _CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 
-_UNREPEATABLE = re.compile(
-    r"\$\.(protected|strict|on_forbidden|rules\[\d+\]\.(forbid|allow)|groups\[\d+\]\.tests)"
-)
-"""The keys of protection, and those whose single value is short for a list."""
-
 Points = Annotated[float, Meta(ge=0, le=1_000_000)]
 Seconds = Annotated[float, Meta(gt=0)]
 Size = Annotated[int, Meta(ge=1)]
@@ -518,7 +513,7 @@ def find_settings_file(paths: Iterable[str]) -> str:
 
 
 def read_settings(data: bytes, name: str = FILE, warnings: list[str] | None = None) -> Settings:
-    """Decode and check the file. Of a repeated key with a single value, the last counts, with a warning.
+    """Decode and check the file. A key may be repeated only with the same value.
 
     Raises:
         ConfigError: with one line per problem, each with its line in the file.
@@ -532,12 +527,7 @@ def read_settings(data: bytes, name: str = FILE, warnings: list[str] | None = No
         return Settings()
     if not isinstance(raw, dict):
         raise ConfigError(f"{name}: expected settings such as `java: 21`")
-    problems = []
-    for key in find_repeated_keys(text):
-        if not key.is_scalar or _UNREPEATABLE.fullmatch(key.place):
-            problems.append(key.problem)
-        elif warnings is not None:
-            warnings.append(f"{name}: {key.warning.removeprefix('$.')}")
+    problems = [key.problem for key in find_repeated_keys(text)]
     if not problems:
         doubts: list[str] = []
         settings, problems = _convert(convert_scalars(raw, Settings, doubts))

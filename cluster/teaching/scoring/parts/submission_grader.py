@@ -122,8 +122,10 @@ class SubmissionGrader:
             except Unfinished as error:
                 tests = tuple(attrs.evolve(each, verdict=Verdict.EXPIRED, share=None) for each in grade.tests)
                 grade = attrs.evolve(grade, points=None, tests=tests, trouble=error.problem)
-        grade = attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
-        return add_parts(rubric, grade, parts)
+        grade = add_parts(rubric, grade, parts)
+        if grade.points and not submission.is_reference:  # a further deduction can't lower 0 points
+            doubts += tuple(doubt for part in parts for doubt in part.doubts)
+        return attrs.evolve(grade, changed_tests=changed_tests, doubts=doubts)
 
     def _doubt_violations(
         self, grade: Grade, contents: Contents, results: Sequence[ProgramOutcome]

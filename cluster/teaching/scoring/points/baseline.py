@@ -47,6 +47,7 @@ from cluster.teaching.scoring.points.withholding import (
     list_missing_packages,
 )
 from cluster.teaching.scoring.points.zeros import diagnose, earns_nothing
+from cluster.teaching.scoring.tasks.gradescope_classes import SUPPLIED_CLASSES
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 from cluster.wire.jobs import UnverifiedKind
 
@@ -54,6 +55,9 @@ EMPTY = Contents({"EmptySubmission.java": "class EmptySubmission { }"}, {}, ())
 
 SOLUTION_FAILS = "the solution fails"
 """The start of the subject by which a teacher confirms that the solution loses points."""
+
+STARTER_IS_COMPLETE = "the starter code is complete"
+"""The subject by which a teacher confirms that the starter code earns every point."""
 
 _LINKAGE_ERROR = re.compile("NoClassDefFoundError|UnsupportedClassVersionError")
 _IMPORT = r"\bimport\s[^;]*+;"
@@ -114,7 +118,7 @@ def _select_imported_classes(package: str, imports: Iterable[str]) -> set[str]:
         name.removeprefix(f"{package}.").partition(".") for name in imports if name.startswith(f"{package}.")
     )
     classes = {name for name, _dot, member in parts if not (member and name.islower())}  # else a subpackage
-    return classes - {"GradedTest"}  # the tests get that annotation
+    return classes - SUPPLIED_CLASSES
 
 
 def check_environment(assignment: Assignment, environment: Environment, baseline: Baseline) -> None:
@@ -271,11 +275,15 @@ def suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Itera
 
 
 def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
-    """Warn if the starter code earns every point, or if it fails in an exercise as each submission would."""
+    """Record what the starter code earns.
+
+    Warn if that is every point, or if the code fails in an exercise as each submission would.
+    """
     assignment = rubric.assignment
     is_exercise = assignment.shown is not None
     sources = assignment.select(Role.STUDENT)
     starter = score_results(rubric, results)
+    rubric = attrs.evolve(rubric, starter_shares=tuple(test.share for test in starter.tests))
     lacks_main = NO_ENTRY_POINT in starter.hint_codes  # students may add it
     if is_exercise and not assignment.solution and earns_nothing(starter) and not lacks_main:
         diagnosis = diagnose(starter, [source.text for source in sources])
@@ -296,7 +304,7 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
         )
     if not is_exercise:
         return rubric.with_warnings(f"{cause}. {remedy}")
-    answers = (Answer(remedy), confirm("the starter code is complete", "Students are meant to get this code"))
+    answers = (Answer(remedy), confirm(STARTER_IS_COMPLETE, "Students are meant to get this code"))
     return rubric.with_warnings(Doubt(f"students would get a solution: {cause}", answers))
 
 

@@ -117,6 +117,8 @@ class Rubric:
         parts: the maximum points of each further part, such as style, by its name.
         may_omit_visible_job: a submission that passes the visible tests need not run them alone.
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
+        starter_shares: the share of each item that the starter code earns; empty if there is no such code. A
+            published version does not keep them.
     """
 
     assignment: Assignment
@@ -132,6 +134,7 @@ class Rubric:
     parts: Mapping[str, float] = attrs.Factory(dict)
     may_omit_visible_job: bool = False
     is_from_solution: bool = False
+    starter_shares: tuple[float | None, ...] = attrs.field(default=(), kw_only=True)
 
     def with_warnings(self, *warnings: Notice) -> Rubric:
         return attrs.evolve(self, warnings=(*self.warnings, *warnings))

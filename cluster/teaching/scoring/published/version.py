@@ -118,7 +118,9 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     if environment := rubric.environment:
         unit = attrs.evolve(environment.unit, shortfalls=())
         environment = attrs.evolve(environment, identity="", unresolved_groups=(), unit=unit)
-    rubric = attrs.evolve(rubric, assignment=stripped, environment=environment, warnings=())
+    rubric = attrs.evolve(
+        rubric, assignment=stripped, environment=environment, warnings=(), starter_shares=()
+    )
     return Version(
         rubric, statement, public, points_max, language=assignment.settings.language, seal=rubric.seal
     )

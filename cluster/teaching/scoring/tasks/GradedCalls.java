@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Evaluates the call whose number is the argument, and prints its outcome as the last line of the output.
- * `call_sources.py` fills in the two marked places, and `call_outcomes.py` reads the line.
+ * `call_sources.py` fills in the marked places, and `call_outcomes.py` reads the line.
  * An assignment may compile for Java 8.
  */
 public final class GradedCalls {
@@ -38,6 +38,7 @@ public final class GradedCalls {
             Object value = evaluate(Integer.parseInt(args[0]));
             outcome = value == NOTHING ? "returns" : "returns " + describe(value);
         } catch (Exception | AssertionError thrown) {
+            /* trace */
             outcome = "throws " + thrown.getClass().getSimpleName();
             if (thrown.getMessage() != null) {
                 outcome += " " + quote(thrown.getMessage(), '"');

@@ -16,6 +16,9 @@ from cluster.teaching.scoring.points.java_names import get_package, strip_packag
 
 MAIN_CLASS = "GradedCalls"
 
+TRACE_MARK = "The call has thrown:"
+"""In standard error, this line separates the stack trace of a call from what the program has printed."""
+
 _PACKAGES = ("io", "math", "nio.file", "time", "util", "util.function", "util.stream")
 """The packages of `java` that a call may use without their names."""
 
@@ -104,9 +107,18 @@ def _list_imports(classes: Sequence[str]) -> list[str]:
     return [*(f"java.{package}.*" for package in _PACKAGES), *by_simple_name.values()]
 
 
-def create_sources(calls: Sequence[CallSource], supplied: Iterable[str]) -> Mapping[str, str]:
-    """Return the sources of some calls with their main class. `supplied` are the teacher's classes."""
+def create_sources(
+    calls: Sequence[CallSource], supplied: Iterable[str], *, prints_traces: bool = False
+) -> Mapping[str, str]:
+    """Return the sources of some calls with their main class.
+
+    Args:
+        supplied: the teacher's classes.
+        prints_traces: a call that throws an exception prints its stack trace to standard error.
+    """
     main = _read_main_class()
+    if prints_traces:
+        main = main.replace("/* trace */", f'System.err.println("{TRACE_MARK}"); thrown.printStackTrace();')
     main = main.replace("/* supplied classes */", ", ".join(f'"{name}"' for name in sorted(supplied)))
     main = main.replace("/* calls */", "\n".join(call.dispatch for call in calls))
     imports = "".join(f"import java.lang.{name};" for name in _JAVA_LANG.split())

@@ -157,7 +157,10 @@ class CaseJob:
             supplied = list_classes(
                 each.text for each in self._assignment.select(Role.PROVIDED, Role.FALLBACK)
             )
-            generated = create_sources([self._calls[number] for number in wanted], supplied)
+            # Only the solution runs a call that has no expected result yet.
+            is_solution = any(self._tests[number].case.expected is None for number in wanted)
+            calls = [self._calls[number] for number in wanted]
+            generated = create_sources(calls, supplied, prints_traces=is_solution)
         files |= generated
         if (uses := self._options.uses) is not UNSET:
             uses = replace(

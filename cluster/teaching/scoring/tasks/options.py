@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from cluster.api.requests import Uploads, add_upload, list_given, merge
 from cluster.api.schemas import CompareAsked, JavaAsked, LimitsAsked, RunRequest, UsesAsked
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
+from cluster.teaching.scoring.model.equivalents import find_equivalents
 from cluster.teaching.scoring.model.settings import CompareSettings, Settings
 from cluster.wire.windows import Display
 
@@ -39,7 +40,8 @@ def build_options(assignment: Assignment, environment: Environment, uploads: Upl
 def choose_uses(assignment: Assignment) -> UsesAsked | UnsetType:
     """Return `uses` of a request that runs a submission: the names that break or evade a code rule."""
     names = {name for rule in assignment.settings.rules for name in rule.forbidden}
-    return UsesAsked(apis=tuple(sorted(names.union(INDIRECT_CALLS)))) if names else UNSET
+    equivalents = (other for _rule, _name, other in find_equivalents(assignment.settings.rules))
+    return UsesAsked(apis=tuple(sorted(names.union(INDIRECT_CALLS, equivalents)))) if names else UNSET
 
 
 def add_unit_options(options: RunRequest, environment: Environment) -> RunRequest:

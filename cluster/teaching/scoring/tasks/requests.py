@@ -22,7 +22,7 @@ from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.projects.layout import JUNIT_JAR
 from cluster.source.declarations import find_identifiers, list_classes, read_declarations
-from cluster.source.java_text import find_imports, fingerprint
+from cluster.source.java_text import fingerprint
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import sort_test_texts
 from cluster.source.usage import find_used
@@ -43,6 +43,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.tasks.case_runs import run_cases
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
+from cluster.teaching.scoring.tasks.gradescope_classes import supply_gradescope_classes
 from cluster.teaching.scoring.tasks.options import add_unit_options, build_options, choose_uses
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.teaching.scoring.tasks.runners import find_runners
@@ -54,24 +55,6 @@ from cluster.teaching.scoring.tasks.visible_part import VisiblePart
 _SHOWN_MAX = 40
 _EXTRA_FILES = 50
 """Files that an ordinary submission may have beyond those of the solution."""
-
-_GRADED_TEST = """package {package};
-import java.lang.annotation.*;
-@Retention(RetentionPolicy.RUNTIME)
-public @interface GradedTest {{
-    String name() default "";
-    String number() default "";
-    double max_score() default 1;
-    double points() default 1;
-    String visibility() default "visible";
-}}
-"""
-_GRADED_TEST_PACKAGES = (
-    "com.gradescope.jh61b.grader",
-    "jh61b.grader",
-    "com.github.tkutcher.jgrade.gradedtest",
-)
-"""Packages of Gradescope's annotation, which is supplied if the assignment lacks it."""
 
 
 class NoProgram(JobError):
@@ -107,7 +90,7 @@ class Requests:
         self._provided = {source.name: source.text for source in assignment.select(Role.PROVIDED)}
         self._locked_fingerprints = _fingerprint_classes(assignment.locked)
         self._fallback_fingerprints = _fingerprint_classes(assignment.select(Role.FALLBACK))
-        self._unit_tests = {**_supply_graded_test(assignment), **assignment.tests}
+        self._unit_tests = {**supply_gradescope_classes(assignment), **assignment.tests}
         helpers = select_helpers(assignment)
         self._unit_helpers = list_unit_helpers(assignment) if helpers and assignment.cases else set()
         locked_helpers = set(helpers).intersection(assignment.locked)
@@ -407,18 +390,3 @@ def _select_paths(assignment: Assignment, *reasons: str) -> set[str]:
     """Return all paths of the data files whose role has one of these reasons."""
     selected = {file.path for file in assignment.other_files if file.reason in reasons}
     return {path for file in assignment.data if file.project_path in selected for path in file.paths}
-
-
-def _supply_graded_test(assignment: Assignment) -> dict[str, str]:
-    """Return the source of `@GradedTest` if the tests import it and the assignment lacks it."""
-    imports = {name for text in assignment.tests.values() for name in find_imports(text)}
-    sources = {}
-    named = {name.removesuffix(".GradedTest") for name in imports if name.endswith(".GradedTest")}
-    for package in sorted(named.union(_GRADED_TEST_PACKAGES)):
-        path = f"{package.replace('.', '/')}/GradedTest"
-        is_imported = f"{package}.GradedTest" in imports or f"{package}.*" in imports
-        has_source = any(source.name == f"{path}.java" for source in assignment.sources)
-        has_class = any(f"{path}.class".encode() in jar for jar in assignment.jars.values())
-        if is_imported and not has_source and not has_class:
-            sources[f"{path}.java"] = _GRADED_TEST.format(package=package)
-    return sources

@@ -87,12 +87,11 @@ def test_the_settings_file_is_read_as_windows_may_name_it(tmp_path, name):
     assert read_assignment(tmp_path).settings.out_of == 100
 
 
-def test_repeated_key_with_a_single_value_warns_and_the_last_counts(tmp_path):
-    made(tmp_path, **{"BankTest.java": TEST, "assignment.yml": "out_of: 10\nout_of: 20"})
-    found = read_assignment(tmp_path)
-    (warning,) = found.warnings
-    assert found.settings.out_of == 20
-    assert "assignment.yml: out_of: the key is in line 1 and, with another value, in line 2" in warning
+@pytest.mark.parametrize("text", ["out_of: 10\nout_of: 20", "limits: {cpu_s: 1,\n  cpu_s: 2}"])
+def test_two_values_for_one_key_are_an_error_that_names_both_lines(tmp_path, text):
+    made(tmp_path, **{"BankTest.java": TEST, "assignment.yml": text})
+    with pytest.raises(ConfigError, match=r"assignment.yml: (out_of|limits.cpu_s): .* line 1 .* line 2"):
+        read_assignment(tmp_path)
 
 
 @pytest.mark.parametrize("folder", ["starter/", "Template/src/test/java/"])

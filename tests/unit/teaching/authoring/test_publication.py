@@ -24,6 +24,28 @@ def test_starter_code_that_earns_every_point_is_refused(url, tmp_path):
         prepare_version(tmp_path, Client(url).grade, protected=False)
 
 
+@pytest.mark.parametrize(
+    ("settings", "printed", "status"),
+    [
+        ("", "earns 1 of 2 points\n", 0),
+        ("out_of: 30\nmanual: {Design: 10}", "earns 10 of 20 points in your tests\n", 0),
+        ("points: {pays: 3}", "earns 3 of 4 points\n", 78),
+        ("points: {pays: 3}\nconfirmed: [the starter code earns more than half]", "earns 3 of 4 points\n", 0),
+        ("points: {pays: 3}\nconfirmed: [the starter code is complete]", "earns 3 of 4 points\n", 0),
+    ],
+)
+def test_publish_prints_the_starters_points_and_asks_above_half(url, tmp_path, settings, printed, status):
+    made(tmp_path, **TASK, **{"Bank.java": HALF, "assignment.yml": f"unprotected: true\n{settings}"})
+    ran = CliRunner().invoke(main, ["publish", "--gateway", url, "--dry-run", str(tmp_path)])
+    assert (ran.exit_code, printed in ran.output) == (status, True), ran.output
+
+
+def test_a_version_does_not_store_the_starters_points_which_the_last_release_could_not_read(url, tmp_path):
+    made(tmp_path, **TASK, **{"Bank.java": HALF})
+    version, _warnings = prepare_version(tmp_path, Client(url).grade, protected=False)
+    assert b"starter_shares" not in encode_version(version)
+
+
 def test_words_of_another_warning_refuse_nothing(url, tmp_path):
     def grade_with_warning(assignment, submissions):
         return Client(url).grade(assignment.with_warnings("nobody earns every point"), submissions)

@@ -6,24 +6,26 @@ The worker reports the uses with the results of the tests (`UseScanner.java`). T
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import Any
 
 import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.protection import is_covered
+from cluster.api.requests import list_given
 from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, UsesAsked
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import Environment
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, confirm_for_student
+from cluster.teaching.scoring.model.equivalents import find_equivalents
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
 from cluster.teaching.scoring.model.settings import FILE, RuleSettings
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
-from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
 from cluster.teaching.scoring.points.baseline import EMPTY, starter_of
 from cluster.teaching.scoring.points.responses import ProgramOutcome, merge_uses
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -76,7 +78,9 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
             warnings.append(Doubt(cause, (Answer("Correct `rules`"), keep)))
         elif part.findings:
             warnings.append(cause)
-    return attrs.evolve(rubric, parts={**rubric.parts, NAME: 0.0}, warnings=(*rubric.warnings, *warnings))
+    assignment = assignment.with_settings(rules=tuple(_allow_own_equivalents(rules, scans)))
+    rubric = attrs.evolve(rubric, assignment=assignment, parts={**rubric.parts, NAME: 0.0})
+    return rubric.with_warnings(*warnings)
 
 
 def _check_names(rules: Sequence[RuleSettings], remarks: Sequence[ApiRemark]) -> Iterator[str]:
@@ -87,11 +91,15 @@ def _check_names(rules: Sequence[RuleSettings], remarks: Sequence[ApiRemark]) ->
     for each in remarks:
         if each.api in forbidden and not is_covered(each.general, forbidden):
             yield f"{FILE}: rules: `{each.api}` can also be called as `{each.general}`: forbid that instead"
-    for name, others in find_equivalents(forbidden, [name for rule in rules for name in rule.allowed]):
-        yield (
-            f"{FILE}: rules: `{name}` has equivalents, which you can list under `forbid` or `allow`: "
-            + ", ".join(others)
-        )
+
+
+def _allow_own_equivalents(rules: Sequence[RuleSettings], scans: Sequence[_Scan]) -> Iterator[RuleSettings]:
+    """Yield the rules, which now allow the equivalents that the teacher's own code uses."""
+    used = {use.api for scan in scans if isinstance(scan, UseReport) for use in scan.found}
+    equivalents = [(rule, other) for rule, _name, other in find_equivalents(rules) if other in used]
+    for rule in rules:
+        own = sorted({other for each, other in equivalents if each is rule})
+        yield replace(rule, allow=(*rule.allowed, *own)) if own else rule
 
 
 class RuleScorer:
@@ -106,6 +114,7 @@ class RuleScorer:
         # Protected unit tests have their own rules for reflection.
         is_protected = rubric.policy.is_protected and bool(rubric.assignment.tests)
         self._decided = INDIRECT_CALLS if is_protected else self._names
+        self._equivalents = list(find_equivalents(self._rules))
 
     def score(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[Part]:
         """Return the deduction for a program whose tests have these results."""
@@ -151,7 +160,18 @@ class RuleScorer:
             f"{count} forbidden uses" if count > 1 else f"{count or 'no'} forbidden use",
             findings=tuple(findings[key] for key in sorted(findings)[:FINDINGS_MAX]),
             forfeits=any(rule.penalty == "all" for rule in broken),
+            doubts=tuple(self._doubt_equivalents(scan.found, broken)),
         )
+
+    def _doubt_equivalents(self, uses: Sequence[ApiUse], broken: Sequence[RuleSettings]) -> Iterator[Doubt]:
+        """Yield a doubt for the first use of each equivalent, unless its rule is broken anyway."""
+        allowed = [name for rule in self._rules for name in rule.allowed]
+        first = {use.api: use for use in reversed(uses) if not is_covered(_name_target(use), allowed)}
+        for rule, name, other in self._equivalents:
+            if rule not in broken and (use := first.pop(other, None)):
+                place = f"{use.file.removeprefix(self._root)}:{use.line}"
+                cause = f"{place} uses {other}, which can replace the forbidden {name}"
+                yield Doubt(cause, _answer_equivalent(rule, other))
 
     def _read(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[_Scan]:
         """Return the uses that the results report. A program that was not compiled ran nothing."""
@@ -183,10 +203,26 @@ class RuleScorer:
         return [each for each in tasks if not each.tests] + [each for each in tasks if each.tests][:1]
 
     def _add_check(self, task: Task, uses: UsesAsked) -> Task:
-        request = replace(task.request, uses=replace(uses, apis=self._names, check_names=True))
-        key = hash_json([task.key, self._names])
+        names = tuple(sorted({*self._names, *(other for _rule, _name, other in self._equivalents)}))
+        request = replace(task.request, uses=replace(uses, apis=names, check_names=True))
+        key = hash_json([task.key, names])
         keys = tuple(hash_json([key, each]) for each in task.keys[:1])
         return attrs.evolve(task, request=request, key=key, tests=task.tests[:1], keys=keys)
+
+
+def _answer_equivalent(rule: RuleSettings, other: str) -> tuple[Answer, ...]:
+    """Return the answers about an equivalent. The first is preselected, so it must not cost points."""
+
+    def extend(key: str) -> dict[str, Any]:
+        fields = list_given(rule)
+        names = fields.get(key, ())
+        return {"rules": [{**fields, key: [*([names] if isinstance(names, str) else names), other]}]}
+
+    return (
+        confirm_for_student(f"may use {other}", "Accept it in this submission"),
+        Answer("Extend the rule, so that it forbids this too", extend("forbid")),
+        Answer("Extend the rule, so that it allows this for everybody", extend("allow")),
+    )
 
 
 def _omit_tests(task: Task) -> Task:

@@ -4,10 +4,12 @@ import attrs
 import pytest
 
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.settings import JavaSettings, RuleSettings, Settings
+from cluster.teaching.scoring.model.doubts import apply_answers
+from cluster.teaching.scoring.model.equivalents import find_equivalents
+from cluster.teaching.scoring.model.offers import format_setting
+from cluster.teaching.scoring.model.settings import JavaSettings, RuleSettings, Settings, read_settings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.parts.rules.code_rules import RuleScorer
-from cluster.teaching.scoring.parts.rules.equivalents import find_equivalents
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Item, Rubric
 from cluster.teaching.scoring.tasks.options import INDIRECT_CALLS
@@ -93,10 +95,64 @@ def test_unknown_uses_leave_the_part_without_points(result):
     assert score(result).points is None
 
 
-def test_equivalents_are_named_unless_a_rule_forbids_or_allows_them():
-    ((name, others),) = find_equivalents(["java.util.Arrays.sort", "java.util.stream"], ["java.util.List"])
-    assert (name, others) == (
-        "java.util.Arrays.sort",
-        ["java.util.Arrays.parallelSort", "java.util.Collections.sort"],
-    )
-    assert not list(find_equivalents(["java.util"], []))
+SORT = "java.util.Arrays.sort"
+PARALLEL = ApiUse("java.util.Arrays.parallelSort", "java.util.Arrays", "parallelSort", "Main.java", 7)
+
+
+def judge(rules, *uses):
+    return score(ProgramOutcome("ok", uses=UseReport(uses)), rules=rules)
+
+
+def test_equivalents_are_searched_unless_a_rule_forbids_or_allows_them():
+    rules = (RuleSettings(SORT, allow="java.util.List"), RuleSettings("java.util.stream"))
+    assert [other for _rule, _name, other in find_equivalents(rules)] == [
+        PARALLEL.api,
+        "java.util.Collections.sort",
+    ]
+
+
+def test_a_step_of_a_students_own_algorithm_is_no_equivalent():
+    def find(name):
+        return {other for _rule, _name, other in find_equivalents([RuleSettings(name)])}
+
+    assert "java.util.Collections.max" in find("java.lang.Math.max")
+    assert "java.lang.Math.max" not in find("java.util.Collections.max")
+
+
+@pytest.mark.parametrize(
+    ("rule", "uses"),
+    [
+        (RuleSettings(SORT, penalty=0), [PARALLEL]),
+        (RuleSettings(SORT, allow=PARALLEL.api), [PARALLEL]),
+        (RuleSettings(SORT, penalty=2), [PARALLEL, ApiUse(SORT, "java.util.Arrays", "sort", "Main.java", 9)]),
+        (
+            RuleSettings(SORT, allow="java.util.Vector.sort"),
+            [ApiUse("java.util.List.sort", "java.util.Vector", "sort", "Main.java", 9)],
+        ),
+    ],
+)
+def test_an_equivalent_that_cannot_change_the_points_raises_no_doubt(rule, uses):
+    assert judge((rule,), *uses).doubts == ()
+
+
+def test_an_equivalent_is_a_doubt_whose_answers_extend_the_rule_and_keep_its_penalty():
+    settings = Settings(rules=(RuleSettings("java.io"), RuleSettings(SORT, penalty=2, message="By hand.")))
+    part = judge(settings.rules, PARALLEL)
+    (doubt,) = part.doubts
+    assert (part.points, doubt.cause.split()[0]) == (0, "Main.java:7")
+    accept, *extensions = doubt.answers
+    assert [*accept.settings] == ["confirmed"]
+    for answer, points in zip(extensions, (-2, 0), strict=True):
+        (line,) = (format_setting(*each) for each in apply_answers(settings, [answer]).items())
+        rules = read_settings(line.encode()).rules
+        assert [(rule.penalty, rule.message) for rule in rules] == [("all", ""), (2, "By hand.")]
+        answered = judge(rules, PARALLEL)
+        assert (answered.points, answered.doubts) == (points, ())
+
+
+def test_answers_about_two_equivalents_change_one_rule():
+    settings = Settings(rules=(RuleSettings(SORT),))
+    other = ApiUse("java.util.List.sort", "java.util.ArrayList", "sort", "Main.java", 8)
+    first, second = judge(settings.rules, PARALLEL, other).doubts
+    changed = apply_answers(settings, [first.answers[1], second.answers[2]])
+    assert changed == {"rules": [{"forbid": [SORT, PARALLEL.api], "allow": [other.api]}]}
