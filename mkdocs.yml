@@ -167,3 +167,4 @@ nav:
           - Short jobs overtake long jobs in express slots: internals/decisions/0024-express-slots.md
           - Roll javac back after each request: internals/decisions/0025-javac-is-rolled-back.md
           - Restore no JVM from a snapshot: internals/decisions/0026-no-snapshots-of-jvms.md
+          - One session for each credential in a browser: internals/decisions/0027-browser-sessions.md

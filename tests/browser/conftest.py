@@ -100,14 +100,14 @@ def chrome() -> Iterator[Chrome]:
     chrome.quit()
 
 
-def start_chrome(preferences: dict[str, object] | None = None) -> Chrome | None:
+def start_chrome(preferences: dict[str, object] | None = None, *flags: str) -> Chrome | None:
     """A headless Chromium; None where it or its driver is not installed. Nothing is downloaded."""
     browser, driver = shutil.which("chromium"), shutil.which("chromedriver")
     if not (browser and driver):
         return None
     options = ChromeOptions()
     options.binary_location = browser
-    for argument in FLAGS:
+    for argument in (*FLAGS, *flags):
         options.add_argument(argument)
     options.add_experimental_option("prefs", preferences or {})
     options.set_capability("goog:loggingPrefs", {"browser": "ALL"})

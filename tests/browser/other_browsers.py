@@ -1,4 +1,4 @@
-"""Debian's Firefox and WebKit. Their only way out is a proxy, which knows the gateway's name and no other."""
+"""Debian's Firefox and WebKit. Their only way out is a proxy, which knows only the test's sites."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import socket
 import socketserver
 import subprocess
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 import pytest
@@ -39,9 +39,14 @@ _FIREFOX_OFF = (
 
 
 @contextlib.contextmanager
-def serve_proxy(name: str, gateway_port: int) -> Iterator[int]:
-    """Yield the port of a SOCKS 5 proxy. A browser leaves names to it, and so needs no resolver."""
-    connect_to_name = b"\5\1\0\3" + bytes([len(name)]) + name.encode() + (80).to_bytes(2)
+def serve_proxy(ports: Mapping[str, int]) -> Iterator[int]:
+    """Yield the port of a SOCKS 5 proxy. A browser leaves names to it, and so needs no resolver.
+
+    Args:
+        ports: for each host name, the loopback port that serves its port 80.
+    """
+    connect = b"\5\1\0\3"
+    targets = {connect + bytes([len(name)]) + name.encode() + (80).to_bytes(2): ports[name] for name in ports}
     no_authentication = b"\5\0"
     connected = b"\5\0\0\1" + bytes(6)
     forbidden = b"\5\2\0\1" + bytes(6)
@@ -52,10 +57,10 @@ def serve_proxy(name: str, gateway_port: int) -> Iterator[int]:
             with contextlib.suppress(ConnectionError):
                 browser.recv(512)
                 browser.sendall(no_authentication)
-                if browser.recv(512) != connect_to_name:
+                if (port := targets.get(browser.recv(512))) is None:
                     browser.sendall(forbidden)
                     return
-                with socket.create_connection(("127.0.0.1", gateway_port)) as gateway:
+                with socket.create_connection(("127.0.0.1", port)) as gateway:
                     browser.sendall(connected)
                     _forward({browser: gateway, gateway: browser})
 
@@ -91,16 +96,20 @@ def _isolate(home: Path) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def open_firefox(home: Path, proxy_port: int) -> Iterator[WebDriver]:
+def open_firefox(home: Path, proxy_port: int, *, restores: bool = False) -> Iterator[WebDriver]:
+    """The profile stays in `home`. With `restores`, the browser reopens the tabs of its last run."""
     program = shutil.which("firefox-esr")
     driver = shutil.which(_GECKODRIVER) or shutil.which("geckodriver")
     if not (program and driver):
         pytest.skip(_MISSING)
     options = webdriver.FirefoxOptions()
     options.binary_location = program
-    options.add_argument("--headless")
+    (home / "profile").mkdir(exist_ok=True)
+    for argument in ("--headless", "--profile", str(home / "profile")):
+        options.add_argument(argument)
     preferences = {
         **dict.fromkeys(_FIREFOX_OFF, False),
+        "browser.startup.page": 3 if restores else 0,
         "network.dns.disabled": True,
         "network.trr.mode": 5,  # no DNS over HTTPS
         "network.proxy.type": 1,

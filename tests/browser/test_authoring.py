@@ -214,7 +214,7 @@ def test_exercise_is_corrected_at_another_gateway(browser, gateways, kind):
 @needed
 @pytest.mark.lengthy
 def test_start_page_asks_again_after_a_wrong_token(browser, gateways):
-    AuthorPage.start(browser, gateways[0], TOKEN).script("sessionStorage.clear()")
+    AuthorPage.start(browser, gateways[0], TOKEN).script("localStorage.clear()")
     browser.refresh()
     page = AuthorPage(browser)
     page.get("#token").send_keys("jc_wrong", Keys.ENTER)

@@ -24,7 +24,7 @@ TWICE = "System.out.print(2 * new java.util.Scanner(System.in).nextInt());"
 @pytest.fixture(scope="module", params=[open_firefox, open_webkit], ids=["firefox", "webkit"])
 def browser(request, cluster, tmp_path_factory):
     home = tmp_path_factory.mktemp("home")
-    with serve_proxy(HOST_NAME, cluster.http_port) as port, request.param(home, port) as opened:
+    with serve_proxy({HOST_NAME: cluster.http_port}) as port, request.param(home, port) as opened:
         yield opened
 
 

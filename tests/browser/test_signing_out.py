@@ -115,6 +115,9 @@ def test_a_student_who_signs_out_leaves_no_code_and_no_way_back(browser, group):
     View(browser).get("#exercises a").click()
     page = ExercisePage(browser)
     page.get("#submit")
+    View(browser).click("Course")
+    View(browser).get("#exercises a").click()
+    page.get("#submit")
     page.paste(write_code("last"))
     View(browser).click("Sign out")
     wait_until_signed_out(browser)
@@ -153,7 +156,7 @@ def test_a_student_is_asked_about_unsent_work_on_both_pages(browser, group):
     assert "unsent" not in read_storage(browser)
 
 
-def test_the_link_with_the_token_opens_the_start_page_and_leaves_the_address_bar(browser, url, cluster):
+def test_the_link_with_the_token_leaves_the_address_bar_and_may_be_pasted(browser, url, cluster):
     page = AuthorPage.start(browser, url)
     assert browser.current_url == f"{url}teach"
     browser.refresh()
@@ -161,16 +164,16 @@ def test_the_link_with_the_token_opens_the_start_page_and_leaves_the_address_bar
     View(browser).click("Sign out")
     wait_until_signed_out(browser)
     assert cluster.token not in read_storage(browser)
-    browser.get(f"{url}teach#{cluster.token}")
+    page.get("#token").send_keys(f"{url}teach#{cluster.token}", Keys.ENTER)
     page.get("#start")
 
 
 @pytest.mark.lengthy
 def test_a_teachers_link_ends_in_all_tabs(browser, group):
     page = AuthorPage(group.open(browser).chrome)
-    link = browser.current_url
+    address = browser.current_url
     with page.follow():
-        browser.get(link)
+        browser.get(address)
         page.get("#students")
         View(browser).click("Sign out")
         wait_until_signed_out(browser)

@@ -33,7 +33,7 @@ def url(chrome: Chrome, tmp_path_factory: pytest.TempPathFactory) -> Iterator[st
         yield f"http://127.0.0.1:{live.http_port}/"
 
 
-def test_the_page_asks_for_a_token_and_keeps_it_for_its_tab(page: Playground, url: str) -> None:
+def test_the_page_asks_for_a_token_and_keeps_it_out_of_sight(page: Playground, url: str) -> None:
     page.click("Run")
     page.wait_for("dialog", "requires a token")
     page.press(Keys.ESCAPE)
@@ -51,7 +51,9 @@ def test_the_page_asks_for_a_token_and_keeps_it_for_its_tab(page: Playground, ur
     page.wait_for("dialog", "does not know")
     page.press(TOKEN, Keys.ENTER)
     page.wait_for("#verdict", "Finished")
-    assert TOKEN not in page.script("return JSON.stringify(localStorage) + location.href")
+    assert TOKEN not in page.script(
+        "return JSON.stringify([localStorage, sessionStorage, document.cookie, location])"
+    )
     page.reload()
     assert page.run() == "Finished"
     dashboard = Dashboard.visit(page.chrome, url)

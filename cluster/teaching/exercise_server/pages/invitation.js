@@ -7,10 +7,44 @@ import { drawLinkField, linkTeacher, warnOfLoopback } from "./student-links.js";
 
 const HOUR_S = 3600;
 
-/** @type {(gateway: TeacherGateway, invitation: Invitation) => HTMLElement} */
-function drawInvitation(gateway, { id, name, course, exercise, expires }) {
-  const place = course ? (exercise ? "one exercise of the course" : "the course") : "all courses";
-  const state = el("span", { role: "status" }, `${name}: ${place}, until ${formatDate(expires, false)}`);
+/** Whether a link opens the page of an exercise or a course, or a part of that page.
+ * @type {(invitation: Invitation, place: Place, exercises: Exercise[]) => boolean} */
+function opensPlace(invitation, place, exercises) {
+  const agrees = (/** @type {"exercise" | "course"} */ part) =>
+    !invitation[part] || !place[part] || invitation[part] === place[part];
+  if (!agrees("exercise") || !agrees("course")) return false;
+  const exercise = invitation.exercise || place.exercise;
+  const course = invitation.course || place.course;
+  if (!exercise || !course || (invitation.exercise && invitation.course)) return true;
+  return exercises.some(({ id, courses }) => id === exercise && courses.some((one) => one.id === course));
+}
+
+/** @type {(invitation: Invitation, exercises: Exercise[], courses: Course[]) => string} */
+function describeAccess({ exercise, course }, exercises, courses) {
+  const title = exercises.find(({ id }) => id === exercise)?.title;
+  const name = courses.find(({ id }) => id === course)?.name;
+  if (!exercise) return `the whole course “${name}”`;
+  return `only the exercise “${title}”${course ? ` in “${name}”` : ""}`;
+}
+
+/** Draw the links with a name that open a page.
+ * @type {(gateway: TeacherGateway, place: Place) => Promise<HTMLElement[]>} */
+async function drawInvitations(gateway, place) {
+  /** @type {InvitationList} */
+  const { invitations } = await gateway.call("GET", "v1/teacher/links");
+  if (!invitations.length) return [];
+  const [{ exercises }, { courses }] = await Promise.all([
+    gateway.call("GET", "v1/exercises"),
+    gateway.call("GET", "v1/courses"),
+  ]);
+  return invitations
+    .filter((invitation) => opensPlace(invitation, place, exercises))
+    .map((invitation) => drawInvitation(gateway, invitation, describeAccess(invitation, exercises, courses)));
+}
+
+/** @type {(gateway: TeacherGateway, invitation: Invitation, access: string) => HTMLElement} */
+function drawInvitation(gateway, { id, name, expires }, access) {
+  const state = el("span", { role: "status" }, `${name}: ${access}, until ${formatDate(expires, false)}`);
   const revoke = async () => {
     try {
       await gateway.call("DELETE", `v1/teacher/links/${id}`);
@@ -37,11 +71,6 @@ export async function invite({ root, gateway }, { exercise, course }, subject) {
     [7 * 24 * HOUR_S, "7 days"],
   ]);
   const invited = el("ul", { id: "invitations" });
-  /** @param {InvitationList} list */
-  const showInvited = ({ invitations }) => {
-    const here = invitations.filter((one) => (course && one.course === course) || one.exercise === exercise);
-    invited.append(...here.map((one) => drawInvitation(gateway, one)));
-  };
   const content = [
     el(
       "p",
@@ -52,7 +81,10 @@ export async function invite({ root, gateway }, { exercise, course }, subject) {
     ...[role, validity].map(drawField),
     invited,
   ];
-  gateway.call("GET", "v1/teacher/links").then(showInvited, (error) => invited.before(formatError(error)));
+  drawInvitations(gateway, { exercise, course }).then(
+    (items) => invited.append(...items),
+    (error) => invited.before(formatError(error)),
+  );
   /** @type {() => Promise<TeacherLink>} */
   const send = () =>
     gateway.call("POST", "v1/teacher/links", {

@@ -16,9 +16,9 @@ from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Credential, Sign
 from cluster.teaching.exercise_server.service.disclosure import disclose_grade
 from cluster.teaching.exercise_server.service.rules import count_left, explain_refusal
-from cluster.teaching.exercise_server.service.sessions import REFUSED
+from cluster.teaching.exercise_server.service.sessions import Refusal
 from cluster.teaching.exercise_server.service.standings import read_own_standings
-from cluster.teaching.exercise_server.store import courses, drafts, exercises
+from cluster.teaching.exercise_server.store import courses, drafts, exercises, rosters
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.scoring.gradebook.grade_tables import scale_scores
 from cluster.teaching.scoring.gradebook.grades import add_up
@@ -40,23 +40,26 @@ class CourseViewBatch:
     sign: Sign
 
     def __call__(self, store: JobStore, requests: Sequence[ViewRequest]) -> list[object]:
-        """Return `REFUSED` for a link that was revoked, or whose course was deleted."""
+        """Return a `Refusal` for a dropped student, a revoked link, or a course that was deleted."""
         execute = store.engine.execute
         course = courses.find(execute, self.course)
         if course is None or not self.has_tenant(course.tenant):
-            return [REFUSED] * len(requests)
+            return [Refusal.INVALID] * len(requests)
         credentials = [request.credential for request in requests]
         members = courses.find_members(execute, course.id, [credential.member for credential in credentials])
         now = store.engine.now(max(request.now for request in requests))
         time = convert_unix_time(now)
         own = self._list_exercises(execute, course, [member.external for member in members], now)
-        views = {}
+        dropped = rosters.list_dropped(execute, course) if any(member.revoked for member in members) else ()
+        views: dict[tuple[int, int], CourseView | Refusal] = {}
         for member in members:
-            if not member.revoked:
+            if member.external in dropped:
+                views[member.id, member.generation] = Refusal.DROPPED
+            elif not member.revoked:
                 name = member.name or member.external
                 view = CourseView(course.id, course.name, name, tuple(own[member.external]), time)
                 views[member.id, member.generation] = _add_total(view)
-        return [views.get((credential.member, credential.generation), REFUSED) for credential in credentials]
+        return [views.get((each.member, each.generation), Refusal.INVALID) for each in credentials]
 
     def _list_exercises(
         self, execute: Execute, course: CourseRecord, externals: list[str], now: float

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 from collections.abc import Callable, Sequence
 from typing import Any, Generic, NamedTuple, TypeVar
 
@@ -19,7 +20,7 @@ from cluster.teaching.exercise_server.service.standings import (
     complete_standings,
     read_own_cohorts,
 )
-from cluster.teaching.exercise_server.store import exercises, merges
+from cluster.teaching.exercise_server.store import exercises, merges, rosters
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, StudentRecord, VersionRecord
 
 AskedT = TypeVar("AskedT")
@@ -28,8 +29,14 @@ ResultT = TypeVar("ResultT")
 TRIAL = 1
 """The generation of a teacher's practice credential, to which no rule applies. The practice link has 0."""
 
-REFUSED = object()
-"""The result of a request whose credential the store does not confirm."""
+
+class Refusal(enum.Enum):
+    """The result of a request whose credential the store does not confirm, with its text for the student."""
+
+    INVALID = "this link is not valid, or not any more: ask your teacher for a new one"
+    DROPPED = (
+        "you are no longer enrolled in this course: if that is a mistake, ask your teacher to readmit you"
+    )
 
 
 @attrs.frozen
@@ -100,7 +107,7 @@ class StudentBatch:
     is_writing: bool
 
     def __call__(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Any]:
-        results: list[Any] = [REFUSED] * len(requests)
+        results: list[Any] = [Refusal.INVALID] * len(requests)
         remaining = list(range(len(requests)))
         while remaining:
             sessions = self._open_sessions(store, [requests[position] for position in remaining])
@@ -108,7 +115,8 @@ class StudentBatch:
             writers = set()
             postponed = []
             for position, session in zip(remaining, sessions, strict=True):
-                if session is None:
+                if isinstance(session, Refusal):
+                    results[position] = session
                     continue
                 if session.student_id in writers:
                     postponed.append(position)
@@ -123,7 +131,7 @@ class StudentBatch:
             remaining = postponed
         return results
 
-    def _open_sessions(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Session | None]:
+    def _open_sessions(self, store: JobStore, requests: Sequence[StudentRequest]) -> list[Session | Refusal]:
         engine = store.engine
         credentials = [request.credential for request in requests]
         records = exercises.find_all(engine.execute, {credential.exercise for credential in credentials})
@@ -131,10 +139,10 @@ class StudentBatch:
         owners = merges.find_owners(engine.execute, links)
         cohorts = read_own_cohorts(engine.execute, records, list(owners.values()))
 
-        def open_session(request: StudentRequest) -> Session | None:
+        def open_session(request: StudentRequest) -> Session | Refusal:
             exercise = records.get(request.credential.exercise)
             if exercise is None or not self.has_tenant(exercise.tenant):
-                return None
+                return Refusal.INVALID
             student = owners.get(_to_link(request.credential))
             if student is not None and not student.revoked:
                 cohort = cohorts[student.id]
@@ -144,8 +152,10 @@ class StudentBatch:
                 )
             elif request.credential.student == PRACTICE and exercise.rules.practice:
                 cohort = Cohort.resolve(exercise, None)
+            elif student is not None and rosters.has_dropped_row(engine.execute, student.id):
+                return Refusal.DROPPED
             else:
-                return None
+                return Refusal.INVALID
             moment = request.moment
             now = engine.convert_time(moment) if self.is_writing else engine.now(moment.unix)
             return Session(exercise, student, cohort, now)

@@ -39,9 +39,9 @@ from cluster.teaching.exercise_server.service.credentials import (
 )
 from cluster.teaching.exercise_server.service.first_arrivals import FirstArrivals, read_receipt, sign_receipt
 from cluster.teaching.exercise_server.service.sessions import (
-    REFUSED,
     Call,
     Operation,
+    Refusal,
     Session,
     StudentBatch,
     StudentRequest,
@@ -79,7 +79,6 @@ Work for the workers stays at ten students' rates: the link is public, and uses 
 """
 _PRACTISING = "all users of practice links at your address together"
 
-INVALID = "this link is not valid, or not any more: ask your teacher for a new one"
 EXPIRED = "your session has expired: open the exercise again in your course"
 _CHALLENGE = ', error="invalid_token"'
 
@@ -199,7 +198,7 @@ class Students:
         """Return the page of a course's link; raises as `admit` and `read` do."""
         text = read_bearer(bearer(request.getHeader))
         if not text or (credential := CourseCredential.verify(text, self.require_key())) is None:
-            raise self._access.refusal(INVALID, _CHALLENGE if text else "")
+            raise self._access.refusal(Refusal.INVALID.value, _CHALLENGE if text else "")
         holder = f"@{credential.course}/{credential.member}"
         caller = Caller(checked=self._access.generation, address=holder, is_student=True)
         self._access.spend_own(caller, READS, *_RATES[READS])
@@ -221,7 +220,7 @@ class Students:
             Credential.verify(read_bearer(authorization), self.require_key()) if authorization else None
         )
         if credential is None:
-            raise self._access.refusal(INVALID, _CHALLENGE if authorization else "")
+            raise self._access.refusal(Refusal.INVALID.value, _CHALLENGE if authorization else "")
         if 0 < credential.expires < self._jobs.now():
             raise self._access.refusal(EXPIRED, _CHALLENGE)
         is_practice = credential.student == PRACTICE
@@ -316,8 +315,8 @@ class Students:
 
     async def _receive(self, stored: Deferred[object]) -> object:
         result = await shielded(stored.addErrback(unavailable))
-        if result is REFUSED:
-            raise self._access.refusal(INVALID, _CHALLENGE)
+        if isinstance(result, Refusal):
+            raise self._access.refusal(result.value, _CHALLENGE)
         if isinstance(result, HttpProblem):
             raise result
         return result

@@ -45,6 +45,12 @@ def is_dropped(execute: Execute, course: CourseRecord, external: str) -> bool:
     return bool(execute(query, (course.id, *course.key, external, int(Admission.DROPPED))).fetchall())
 
 
+def has_dropped_row(execute: Execute, student: int) -> bool:
+    """Whether the student of an exercise was dropped from the course, rather than admitted or revoked."""
+    query = "SELECT 1 FROM students WHERE id = ? AND revoked = ?"
+    return bool(execute(query, (student, int(Admission.DROPPED))).fetchall())
+
+
 def count_work(execute: Execute, selection: Selection) -> dict[int, Work]:
     """Return the work of some students, by their numbers."""
     query = (
