@@ -202,6 +202,7 @@ class Gradebook(msgspec.Struct, frozen=True):
     Attributes:
         rules: those of the selected course, or else of the exercise.
         graded: the students with a graded attempt; a pass rate is `passed` divided by this.
+        mean: of the grades, out of the exercise's maximum; absent if there are none.
         export: with `?export=1`, the header and the rows of a CSV file.
     """
 
@@ -212,17 +213,20 @@ class Gradebook(msgspec.Struct, frozen=True):
     rows: tuple[GradebookRow, ...]
     now: datetime
     export: Table | UnsetType = UNSET
+    mean: float | UnsetType = UNSET
 
 
 class RegradedStudent(msgspec.Struct, frozen=True):
     """The effect of a regrade on one student.
 
     Attributes:
-        before, after: provisional while parts are unmarked.
+        before, after: null for no grade, as while parts are unmarked.
         after_kept: the grade with `keep_higher`.
         failure: why an attempt got no new points. The regrade then leaves this student as they are.
         effect, effect_kept: `before` compared with `after`, and with `after_kept`.
         in_doubt: true if the student has no grade afterwards until you decide; otherwise absent.
+        change, change_kept: the points gained, out of the new maximum; present if both grades exist.
+        remark, remark_kept: present otherwise, such as `attempt 2 will count, and needs marks`.
     """
 
     number: int
@@ -237,6 +241,10 @@ class RegradedStudent(msgspec.Struct, frozen=True):
     effect: Effect = "none"
     effect_kept: Effect = "none"
     in_doubt: bool | UnsetType = UNSET
+    change: float | UnsetType = UNSET
+    change_kept: float | UnsetType = UNSET
+    remark: str | UnsetType = UNSET
+    remark_kept: str | UnsetType = UNSET
 
 
 class Regrade(msgspec.Struct, frozen=True):
@@ -248,6 +256,7 @@ class Regrade(msgspec.Struct, frozen=True):
         attempts: those that take part and are not yet applied; `pending` of them have no new result yet.
         students: those who take part and have all their results, also if their grade stays.
         restorable: those who would gain if an earlier regrade had kept the higher points.
+        outdated: as in `Exercise`.
     """
 
     state: Literal["none", "running", "ready", "applying"]
@@ -256,6 +265,7 @@ class Regrade(msgspec.Struct, frozen=True):
     pending: int
     students: tuple[RegradedStudent, ...]
     restorable: tuple[RegradedStudent, ...] = ()
+    outdated: int = 0
 
 
 class RegradeConfirmation(Asked, frozen=True):
@@ -266,12 +276,14 @@ class RegradeConfirmation(Asked, frozen=True):
         keep_higher: an attempt keeps its earlier points if they are higher.
         give_back: the regraded attempts no longer count towards the limit of attempts.
         restore_higher: confirm no regrade, but give the `restorable` students their higher points back.
+        keep_old: discard the regrade, and let the results of older versions stand for this version.
     """
 
     version: Annotated[int, Meta(ge=1)]
     keep_higher: bool = False
     give_back: bool = False
     restore_higher: bool | UnsetType = UNSET
+    keep_old: bool | UnsetType = UNSET
 
 
 class CourseAsked(Asked, frozen=True):
@@ -367,8 +379,13 @@ class CourseStudent(msgspec.Struct, frozen=True):
         points, total: the scores out of the maximums of the course's versions, and their sum.
         unsubmitted: for each exercise, whether a draft has new work since the last attempt.
         in_doubt: the positions of the exercises whose grade waits for your decision; absent if there are
-            none. `total` then lacks these, and an export has no total.
+            none.
         unmarked: the same for the exercises that wait for marks.
+        ungraded: the same for the other exercises that have an attempt, and no grade yet.
+        unadopted: the same for those whose only work is under the student's link from outside the course.
+        outdated, awaits_regrade: the same for the grades that have these states; see `Student`.
+        unfinished: true if there is one of these positions, besides `outdated`. `total` is then only the sum
+            so far, and tables and exports have no total.
     """
 
     number: int
@@ -382,6 +399,11 @@ class CourseStudent(msgspec.Struct, frozen=True):
     unsubmitted: tuple[bool, ...] = ()
     in_doubt: tuple[int, ...] | UnsetType = UNSET
     unmarked: tuple[int, ...] | UnsetType = UNSET
+    ungraded: tuple[int, ...] | UnsetType = UNSET
+    unadopted: tuple[int, ...] | UnsetType = UNSET
+    outdated: tuple[int, ...] | UnsetType = UNSET
+    awaits_regrade: tuple[int, ...] | UnsetType = UNSET
+    unfinished: bool | UnsetType = UNSET
 
 
 class CourseTable(msgspec.Struct, frozen=True):
@@ -391,6 +413,8 @@ class CourseTable(msgspec.Struct, frozen=True):
         export: with `?export=1`, the header and the rows of a CSV file.
         dropped: the students who are no longer in `students`, and whose work is kept.
         adoptable: the students who also have a link for one of the exercises outside any course.
+        points_max: the sum of the exercises' maximums.
+        means: for each exercise, the mean of the `points` of `students`; null if there are none.
     """
 
     course: Course
@@ -399,6 +423,8 @@ class CourseTable(msgspec.Struct, frozen=True):
     export: Table | UnsetType = UNSET
     dropped: tuple[CourseStudent, ...] = ()
     adoptable: int = 0
+    points_max: float = 0.0
+    means: tuple[float | None, ...] = ()
 
 
 class OwnExercise(msgspec.Struct, frozen=True):
@@ -429,13 +455,21 @@ class OwnExercise(msgspec.Struct, frozen=True):
 
 
 class CourseView(msgspec.Struct, frozen=True):
-    """A course, as the owner of a credential sees it."""
+    """A course, as the owner of a credential sees it.
+
+    Attributes:
+        total: the sum of the grades, out of the maximums of the course's versions.
+        unfinished: true if `total` leaves out exercises whose grade is sealed or still to come, with their
+            maximums; otherwise absent.
+    """
 
     id: str
     name: str
     student: str
     exercises: tuple[OwnExercise, ...]
     now: datetime
+    total: Score | UnsetType = UNSET
+    unfinished: bool | UnsetType = UNSET
 
 
 class TeacherLinkAsked(Asked, frozen=True):

@@ -88,7 +88,8 @@ def test_a_regrade_shows_who_gains_and_loses_before_it_changes_grades(browser, u
     group.submit("bob", CONSTANT)
     group.client.exercises.publish(group.name, build_version())
     page = group.open(browser)
-    assert "An older version has graded 2 attempts." in page.text("#outdated")
+    assert "Exports leave out 2 grades" in page.text("#outdated")
+    assert page.column("Remarks")[::2] == ["to regrade"] * 2
     page.click("Show who gains and loses")
     page.wait_for("#effects", "Higher: 1 student. Lower: 1. Unchanged: 0.")
     assert page.texts("#regrade td") == ["2 / 2", "1 / 2", "\u22121", "1 / 2", "2 / 2", "+1"]
@@ -104,6 +105,14 @@ def test_a_regrade_shows_who_gains_and_loses_before_it_changes_grades(browser, u
     page.wait_for("#regrade [role=status]", "There is nothing to regrade")
     page.click("Run all attempts again")
     page.wait_for("#regrade [role=status]", "has regraded 2 attempts")
+
+    group.client.exercises.adjust(group.exercise, group.students["cy"].number, AdjustmentsAsked(points=1))
+    group.client.exercises.publish(group.name, build_wrong_version())
+    page = group.open(browser)
+    page.click("Show who gains and loses")
+    page.click("Keep the old points")
+    page.until(lambda: not page.text("#outdated"), "the old points stand")
+    assert (page.column("Grade")[::2], page.column("Remarks")) == (["2 / 2"] * 2, ["kept", "manual", ""])
 
 
 def test_late_work_and_an_extension_reach_the_students_pages(browser, url):
@@ -129,6 +138,7 @@ def test_late_work_and_an_extension_reach_the_students_pages(browser, url):
     assert "penalty of 25%" in own.text("dialog")
     own.click("Submit now")
     own.wait_for("#rules", "1.5 of 2 points, 0.5 points deducted for late work")
+    own.wait_for("#points", "1.5 of 2 points")
 
     page = group.open(browser)
     page.click("Ann Lee")

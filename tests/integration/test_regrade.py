@@ -125,6 +125,7 @@ def test_each_attempt_gets_exactly_one_new_result_and_its_grade_arrives(school):
     before = {f"s{at}": float(choose_factor(at) == WRONG) for at in range(STUDENTS)}
     eventually(lambda: platform.grades(exercise) == before, "the platform has the wrong grades")
     teacher.publish("twice", build_doubling(RIGHT))
+    teacher.discard_regrade(exercise)  # it starts again below, once the idle cluster is measured
     student = StudentClient(str(Link(url, exercise, probe.credential)))
     idle_s = min(time_submission(student) for _each in range(4))
     database.run("psql", "--quiet", "-v", "ON_ERROR_STOP=1", "-c", AUDIT)

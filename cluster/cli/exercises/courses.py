@@ -36,11 +36,12 @@ from cluster.cli.exercises.targets import (
 )
 from cluster.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.cli.exercises.time_parser import parse_zone
+from cluster.cli.exercises.unfinished import check_term
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
 from cluster.cli.printing import print_table, print_warnings
 from cluster.cli.suggestions import Group
-from cluster.errors import ConfigError, DetailedConfigError
+from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
 from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.scoring.gradebook.change_warnings import explain_twins
@@ -152,7 +153,11 @@ def _find_known(table: CourseTable, enrolments: Sequence[Enrolment]) -> list[Cou
 @decimal_option
 @json_option
 def grades(target: CourseTarget, output: Path | None, decimal: str | None) -> None:
-    """Show the grades of all students, with a column for each exercise, and their total."""
+    """Show the grades of all students, with a column for each exercise, and their total.
+
+    A student has no total while one of their grades is not final. The exit status is 78 while a grade is in
+    doubt, or waits for a regrade.
+    """
     target.refuse_personal("this table")
     table = target.table
     if output:
@@ -165,14 +170,7 @@ def grades(target: CourseTarget, output: Path | None, decimal: str | None) -> No
         click.echo(shown(f"Dropped: {', '.join(each.id for each in table.dropped)}"), err=True)
     if table.adoptable and not table.course.archived:
         print_warnings([explain_twins(table.adoptable, table.course.name)])
-    if lines := [
-        f"{exercise.name}: {abbreviate(ids)}"
-        for at, exercise in enumerate(table.exercises)
-        if (ids := [each.id for each in table.students if at in (each.in_doubt or ())])
-    ]:
-        raise DetailedConfigError(
-            "these grades are in doubt, and empty: `exercises students` shows why", *lines
-        )
+    check_term(table)
 
 
 def _format_cell(cell: Cell) -> str:

@@ -9,9 +9,9 @@ from pathlib import Path
 import click
 
 from cluster.cli.csv_files import decimal_option, select_dialect, write_csv
-from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.stored_submissions import list_files
 from cluster.cli.exercises.targets import Target, exercise_in_course
+from cluster.cli.exercises.unfinished import check_grades
 from cluster.errors import EnvironmentFault
 from cluster.formatting import pluralize
 from cluster.teaching.class_grading.reports.results_folder import choose_name
@@ -30,8 +30,8 @@ def export(target: Target, course: str | None, decimal: str | None, folder: Path
     """Write the grades, and each student's code, into a new FOLDER.
 
     FOLDER gets grades.csv, and in `students` one folder for each student, with the attempt that counts. A
-    similarity checker can read these. A personal link exports only its student. A grade in doubt is empty,
-    and the exit status is then 78.
+    similarity checker can read these. A personal link exports only its student. A grade that is in doubt, or
+    waits for a regrade, is empty, and the exit status is then 78.
     """
     cluster = target.exercises
     exercise = target.exercise
@@ -59,7 +59,7 @@ def export(target: Target, course: str | None, decimal: str | None, folder: Path
     rows = ([*row, name] for row, name in zip(tabulate_students(found), ["Folder", *names], strict=True))
     write_csv(folder / _TABLE, rows, select_dialect(decimal))
     click.echo(f"Wrote {folder / _TABLE}, and {pluralize(len(taken), 'folder')} in {folder / _STUDENTS}")
-    require_decisions(exercise, found)
+    check_grades(exercise, found)
 
 
 def write_files(root: Path, files: Mapping[str, bytes]) -> None:

@@ -19,7 +19,6 @@ from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import pluralize, shown
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
-from cluster.teaching.scoring.gradebook.grades import compare_grades
 
 POLL_S = 1.0
 _REPORT_S = 10.0
@@ -40,6 +39,9 @@ _REPORT_S = 10.0
     help="An attempt keeps its earlier points if they are higher. This works after the regrade too.",
 )
 @click.option("--give-back", is_flag=True, help="The regraded attempts no longer count towards the limit.")
+@click.option(
+    "--keep-old", is_flag=True, help="Do not regrade: the points of older versions stand, and are exported."
+)
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 @click.option("--discard", is_flag=True, help="Stop a regrade, and discard the results that are not stored.")
 @json_option
@@ -50,6 +52,7 @@ def regrade(
     everything: bool,
     keep_higher: bool,
     give_back: bool,
+    keep_old: bool,
     yes: bool,
     discard: bool,
 ) -> None:
@@ -58,18 +61,28 @@ def regrade(
     The command shows who gains and loses. After your confirmation, the gateway stores the new grades, and
     sends them to the learning platform. Manual points keep their share of the maximum. If you interrupt it,
     repeat it to continue.
+
+    A publication with other tests has already started the regrade. Exports leave out the grades that it can
+    change, until you confirm it, or pass --keep-old.
     """
     target.warn_of_personal()
     cluster = target.exercises
     exercise = target.exercise.id
     course_id = target.find_course(course)
+    if keep_old:
+        if keep_higher or give_back or everything or discard:
+            raise click.UsageError("--keep-old regrades nothing: leave out the other options.")
+        _keep_old(target, course_id)
+        return
     if discard:
         if keep_higher or give_back:
             raise click.UsageError("--discard takes neither --keep-higher nor --give-back.")
         if everything:
             raise click.UsageError("--discard stops the whole regrade: leave out --all.")
-        cluster.discard_regrade(exercise, course_id)
+        discarded = cluster.discard_regrade(exercise, course_id)
         click.echo("Discarded the results that were not yet stored")
+        if discarded.outdated:
+            print_warnings(["The grades of older versions stay outdated: regrade them, or pass --keep-old"])
         _print_as_json()
         return
     print_warnings(_list_older_versions(target.exercise))
@@ -111,6 +124,17 @@ def regrade(
         require_decisions(target.exercise, cluster.students(exercise, course_id))
 
 
+def _keep_old(target: Target, course: str) -> None:
+    current = target.exercises.get_regrade(target.exercise.id, course)
+    if current.outdated:
+        confirmation = RegradeConfirmation(current.version, keep_old=True)
+        target.exercises.apply_regrade(target.exercise.id, confirmation, course)
+        click.echo(f"Kept the old points of {pluralize(current.outdated, 'attempt')}")
+    else:
+        click.echo("Nothing to keep: no attempt waits for a regrade")
+    _print_as_json()
+
+
 def _print_as_json(
     regraded: Sequence[RegradedStudent] = (),
     restored: Sequence[RegradedStudent] = (),
@@ -134,6 +158,7 @@ def _describe_student(student: RegradedStudent, *, keep_higher: bool) -> dict[st
         "before": student.before,
         "after": student.before if student.failure else after,
         "failure": student.failure,
+        "remark": (student.remark_kept if keep_higher else student.remark) or "",
     }
 
 
@@ -197,35 +222,45 @@ def _confirm(*, give_back: bool) -> None:
         raise ConfigError("no grade was changed: confirm in a terminal, or pass --yes")
     question = "Store these grades, and give the attempts back?" if give_back else "Store these grades?"
     if not confirm(question):
-        click.echo("No grade was changed. Repeat the command, with other options or with --discard", err=True)
+        click.echo(
+            "No grade was changed. Repeat the command, with other options or with --keep-old", err=True
+        )
         raise click.Abort
 
 
 def _print_preview(target: Target, students: Sequence[RegradedStudent], *, keep_higher: bool) -> int:
-    """Print the students whose grade changes or whose regrade failed, and return the number of the former."""
-    changes: dict[str, list[tuple[RegradedStudent, Sequence[str]]]] = {
-        effect: [] for effect in ("loses", "gains", "new maximum", "in doubt", "failed")
-    }
+    """Print the students whose grade changes or is missing, and return the number of changed grades."""
+    kinds = ("loses", "gains", "new maximum", "with a grade", "without a grade", "in doubt", "failed")
+    changes: dict[str, list[tuple[RegradedStudent, Sequence[str]]]] = {kind: [] for kind in kinds}
+    changed = 0
     for each in students:
-        after = each.after_kept if keep_higher else each.after
+        after, effect, remark = (
+            (each.after_kept, each.effect_kept, each.remark_kept)
+            if keep_higher
+            else (each.after, each.effect, each.remark)
+        )
         old = format_points(each.before)
         new = format_points(after)
+        changed += old != new
         if each.failure:
-            changes["failed"].append((each, (old, old, f"not regraded: {each.failure}")))
-        elif each.in_doubt:
+            changes["failed"].append((each, (old, new, f"not regraded: {each.failure}")))
+        elif each.in_doubt and not after:
             changes["in doubt"].append((each, (old, new, "in doubt")))
-        elif old != new and (effect := compare_grades(each.before, after)) != "none":
+        elif remark:
+            changes["with a grade" if after else "without a grade"].append((each, (old, new, remark)))
+        elif effect != "none":
             changes[effect].append((each, (old, new, effect)))
     if rows := [row for own in changes.values() for row in own]:
         print_student_table(target, ("BEFORE", "AFTER", "EFFECT"), rows)
-    changed = len(rows) - len(changes["failed"])
+    unchanged = len(students) - len(rows) + len(changes["failed"])
     manual = sum(bool(each.before and each.before.manual) for each in students)
-    counts = (
-        f"{len(changes['gains'])} gain, {len(changes['loses'])} lose, {len(students) - changed} unchanged"
-    )
-    if rescaled := len(changes["new maximum"]):
-        counts += f", {rescaled} with a new maximum"
-    if doubtful := len(changes["in doubt"]):
-        counts += f", {doubtful} in doubt"
+    counts = f"{len(changes['gains'])} gain, {len(changes['loses'])} lose, {unchanged} unchanged"
+    further = {
+        "new maximum": "with a new maximum",
+        "with a grade": "with a grade afterwards",
+        "without a grade": "without a grade afterwards",
+        "in doubt": "in doubt",
+    }
+    counts += "".join(f", {len(changes[kind])} {text}" for kind, text in further.items() if changes[kind])
     click.echo(shown(f"Students: {counts}" + (f" ({manual} with manual points)" if manual else "")))
     return changed

@@ -12,10 +12,10 @@ from cluster.api.exercises import Student
 from cluster.api.gradebook import StudentDetails
 from cluster.api.times import format_time
 from cluster.cli.csv_files import decimal_option, output_option, select_dialect, write_csv
-from cluster.cli.exercises.doubts import require_decisions
 from cluster.cli.exercises.rule_options import describe_rules
 from cluster.cli.exercises.tables import format_points, print_student_table
 from cluster.cli.exercises.targets import StudentT, Target, exercise_in_course
+from cluster.cli.exercises.unfinished import check_grades
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.printing import print_table, print_warnings
 from cluster.formatting import number, shown
@@ -31,7 +31,10 @@ from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabula
 def students(
     target: Target, course: str | None, student: str | None, output: Path | None, decimal: str | None
 ) -> None:
-    """List the students with their attempts and grades. While a grade is in doubt, the exit status is 78."""
+    """List the students with their attempts and grades.
+
+    While a grade is in doubt, or waits for a regrade, the exit status is 78.
+    """
     if student is not None:
         if output:
             raise click.UsageError("--output writes the whole table: omit --student.")
@@ -47,7 +50,7 @@ def students(
         ]
         print_student_table(target, ("ATTEMPTS", "POINTS", "REMARK"), rows)
     print_json({"students": [omit_credential(each) for each in found]})
-    require_decisions(target.exercise, found)
+    check_grades(target.exercise, found)
 
 
 def omit_credential(student: StudentT) -> StudentT:
@@ -84,4 +87,4 @@ def _show_student(target: Target, student: Student) -> None:
         print_table([("TIME", "GRADE", "CAUSE"), *rows])
     print_json(describe_student(details))
     print_warnings(details.warnings)
-    require_decisions(target.exercise, [details.student])
+    check_grades(target.exercise, [details.student])

@@ -192,7 +192,7 @@ TABLES = {
   A higher value is the Unix time at which a platform may get the sealed grade. `adjustments` also has the
   marks, and `exercises.rules` the parts and the seal of the newest version. For `merged_links` see `merges`.
 * `attempts`: `due` is when a gateway may claim it, or null once it has a result. `valid_version` is a later
-  version with the same tests as the one that has graded it. `higher_share` is its share of the points before
+  version for which its result stands, or `outdated.HELD`. `higher_share` is its share of the points before
   a regrade that lowered it, and did not keep it. For `timeout_location` see `AttemptTimeout`. With a
   result, `tries` has one of `attempts.DOUBT_MARKS`.
 * `grades`: scores for learning platforms. `since` and `due` are null once the platform has the score.

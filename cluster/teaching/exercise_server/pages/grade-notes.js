@@ -2,7 +2,7 @@
 
 import { el } from "./dom.js";
 import { capitalize, drawText } from "./hints.js";
-import { count, messageOf } from "./text.js";
+import { messageOf } from "./text.js";
 
 /** @typedef {{points: number | null, points_max: number | null}} Scored */
 
@@ -20,9 +20,9 @@ export const formatScore = ({ points, points_max }) =>
 export const formatShare = (scored) =>
   scored?.points_max == null ? "–" : `${formatPoints(scored.points)} / ${formatPoints(scored.points_max)}`;
 
-/** Return a grade's points out of `maximum`. An older version of the exercise may have had another one.
- * @type {(grade: Scored | null, maximum: number) => number} */
-export const scalePoints = (grade, maximum) => ((grade?.points ?? 0) * maximum) / (grade?.points_max || 1);
+/** Return the share of the maximum, for the length of a bar or the order of rows. No page shows it as a number.
+ * @param {Scored} scored */
+export const measureShare = ({ points, points_max }) => (points ?? 0) / (points_max || 1);
 
 /** Format a time in the reader's zone and locale.
  * @type {(time: string, zone?: boolean) => string} */
@@ -57,9 +57,9 @@ export const describePenalty = ({ late_penalty: penalty }) =>
   penalty ? `a penalty of ${formatPoints(penalty)}%` : "no penalty";
 
 /** Return an attempt's points as they would count, which is after the penalty for late work.
- * @type {(attempt: Scored & {late: boolean}, rules: Rules) => Scored} */
-export const deductPenalty = ({ points, points_max, late }, { late_penalty: penalty }) => ({
-  points: points && late ? (points * (100 - penalty)) / 100 : points,
+ * @type {(attempt: Scored & {after_penalty?: number}) => Scored} */
+export const getNetScore = ({ points, points_max, after_penalty }) => ({
+  points: after_penalty ?? points,
   points_max,
 });
 
@@ -74,7 +74,7 @@ export function findNextChange({ opens, deadline, late_until, reveal, release },
  * @param {StudentGrade} grade */
 export function explainGrade({ manual, penalty, kept }) {
   if (manual) return "set by the teacher";
-  const deducted = `${count(Number(penalty.toFixed(2)), "point")} deducted for late work`;
+  const deducted = `${countPoints(penalty)} deducted for late work`;
   return [kept && "kept from before a regrade", penalty > 0 && deducted].filter(Boolean).join("; ");
 }
 
@@ -106,6 +106,10 @@ export const drawRemark = (text, kind = "remark") => el("p", { class: kind }, ..
 
 /** @type {(text: string, kind?: string) => HTMLElement} */
 export const drawTag = (text, kind = "") => el("span", { class: `tag ${kind}` }, text);
+
+/** Mark a grade that a regrade could change.
+ * @param {boolean | undefined} isHeld whether exports leave it out */
+export const drawOutdated = (isHeld) => drawTag(isHeld ? "to regrade" : "older version", "caution");
 
 /** List the changes of a grade, the latest first.
  * @param {GradeChange[]} history */

@@ -1,7 +1,7 @@
 // The columns and filters of an exercise's table.
 
 import { el, icon } from "./dom.js";
-import { drawTag, formatDate, formatPoints, formatShare, scalePoints } from "./grade-notes.js";
+import { drawOutdated, drawTag, formatDate, formatPoints, formatShare, measureShare } from "./grade-notes.js";
 import { nameColumn } from "./student-table.js";
 
 /** @typedef {Student & {outcomes: string}} Row */
@@ -25,10 +25,11 @@ const countAttempts = ({ attempts, refused }) => attempts - (refused ?? 0);
 
 /** @satisfies {Record<string, Filter>} */
 export const FILTERS = {
-  idle: { name: "Not started", accepts: ({ attempts, unsubmitted }) => !attempts && !unsubmitted },
+  idle: { name: "Not started", accepts: ({ attempts, unsubmitted, grade }) => !attempts && !unsubmitted && !grade },
   unsubmitted: { name: "With an unsubmitted draft", accepts: ({ unsubmitted }) => Boolean(unsubmitted) },
   doubtful: { name: "In doubt", accepts: ({ doubts }) => Boolean(doubts) },
   unmarked: { name: "Unmarked", accepts: ({ unmarked }) => Boolean(unmarked) },
+  outdated: { name: "Graded by an older version", accepts: ({ outdated }) => Boolean(outdated) },
   incomplete: {
     name: "Below full points",
     accepts: ({ grade }) => !!grade && grade.points < grade.points_max,
@@ -74,6 +75,7 @@ function drawRemarks(row) {
       !grade &&
       !row.unmarked &&
       drawTag(row.doubts ? "in doubt" : "not graded", "caution"),
+    row.outdated && drawOutdated(row.awaits_regrade),
     Boolean(grade?.penalty) && drawTag("late", "caution"),
     grade?.manual && drawTag("manual"),
     grade?.kept && drawTag("kept"),
@@ -121,7 +123,7 @@ export function listColumns(rows, labels, parts, open) {
     {
       name: "Grade",
       kind: "number",
-      key: ({ grade }) => (grade ? scalePoints(grade, 1) : -1),
+      key: ({ grade }) => (grade ? measureShare(grade) : -1),
       draw: ({ grade }) => [formatShare(grade)],
     },
     parts.length > 0 && pointsColumn("tests", "Tests", ({ tests }) => tests),

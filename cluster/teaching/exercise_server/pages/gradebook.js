@@ -8,7 +8,7 @@ import { button, el, icon, redraw } from "./dom.js";
 import { collectDoubts, decideDoubts } from "./doubts.js";
 import { giveExtraTime } from "./extra-time.js";
 import { finishChange } from "./forms.js";
-import { drawFacts, formatPoints, hasPassed, scalePoints } from "./grade-notes.js";
+import { drawFacts, formatPoints, hasPassed } from "./grade-notes.js";
 import { FILTERS, filterFailing, labelTests, listColumns } from "./gradebook-columns.js";
 import { drawBar } from "./grades.js";
 import { capitalize, drawText } from "./hints.js";
@@ -227,7 +227,9 @@ export class GradebookScreen {
         : describeRegrade(regrade);
     const action =
       state === "applying" ? "" : button({}, () => this.#reviewRegrade(), "Show who gains and loses");
-    redraw(this.#regrade, el("span", {}, text), action);
+    const held = this.#rows.filter((row) => row.awaits_regrade).length;
+    const waiting = held > 0 && state !== "applying" && `Exports leave out ${count(held, "grade")} until you decide.`;
+    redraw(this.#regrade, el("span", {}, [text, waiting].filter(Boolean).join(" ")), action);
   }
 
   /** @param {Exercise} exercise */
@@ -246,10 +248,8 @@ export class GradebookScreen {
   }
 
   /** @param {Gradebook} book */
-  #drawTiles({ exercise }) {
+  #drawTiles({ exercise, mean }) {
     const rows = this.#rows;
-    const given = rows.flatMap(({ grade }) => (grade ? [scalePoints(grade, exercise.points_max)] : []));
-    const mean = given.reduce((sum, points) => sum + points, 0) / given.length;
     /** @type {(value: string, label: string) => HTMLElement[]} */
     const drawTile = (value, label) => [el("b", {}, value), el("span", {}, label)];
     /** @type {(filter: import("./gradebook-columns.js").Filter, label: string, kind: string) => HTMLElement} */
@@ -268,7 +268,7 @@ export class GradebookScreen {
       { id: "tiles" },
       el("div", {}, ...drawTile(rows.length.toLocaleString(), rows.length === 1 ? "student" : "students")),
       drawCounter(FILTERS.idle, "not started", ""),
-      el("div", {}, ...drawTile(given.length ? formatPoints(mean) : "–", "mean points")),
+      el("div", {}, ...drawTile(mean === undefined ? "–" : formatPoints(mean), "mean points")),
       exercise.manual ? drawCounter(FILTERS.unmarked, "unmarked", "warn") : "",
       rows.some(FILTERS.unsubmitted.accepts) ? drawCounter(FILTERS.unsubmitted, "not submitted", "warn") : "",
       rows.some(({ platform }) => platform) ? drawCounter(FILTERS.undelivered, "not delivered", "bad") : "",
@@ -318,6 +318,6 @@ export class GradebookScreen {
 
   #reviewRegrade() {
     const withCourses = new Set(this.#rows.map(({ course }) => course)).size > 1;
-    this.#finish(reviewRegrade(this.#page, this.#place, withCourses), "The regrade was applied.");
+    this.#finish(reviewRegrade(this.#page, this.#place, withCourses));
   }
 }

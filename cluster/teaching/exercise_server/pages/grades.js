@@ -2,7 +2,6 @@
 
 import { button, el, icon } from "./dom.js";
 import {
-  deductPenalty,
   describeGrade,
   describePenalty,
   drawComment,
@@ -13,7 +12,9 @@ import {
   formatPoints,
   formatScore,
   formatShare,
+  getNetScore,
   listDeadlines,
+  measureShare,
 } from "./grade-notes.js";
 import { capitalize, drawLineLink } from "./hints.js";
 import { explainWithheld } from "./marks.js";
@@ -160,7 +161,7 @@ const listUnexplained = ({ tests, compiler }) =>
 
 /** With `manual` parts, the result's points are only those of the tests.
  * @type {(attempt: Attempt, workspace: SourceView, record: Pick<StudentView, "rules" | "manual">) => (HTMLElement | string)[]} */
-export function drawResult({ number, result, timeout, late, sealed }, workspace, { rules, manual }) {
+export function drawResult({ number, result, timeout, after_penalty, sealed }, workspace, { rules, manual }) {
   if (!result && timeout) return [drawTimeout(timeout, workspace)];
   if (!result)
     return [
@@ -172,7 +173,7 @@ export function drawResult({ number, result, timeout, late, sealed }, workspace,
       result.compiler && el("pre", { id: "compiler" }, ...drawTrace(result.compiler, workspace)),
     ];
   const { points_max, tests, groups, parts, compiler } = result;
-  const points = deductPenalty({ ...result, late }, rules).points ?? 0;
+  const points = getNetScore({ ...result, after_penalty }).points ?? 0;
   const penalty =
     points < (result.points ?? 0) &&
     `This is late work: ${formatScore(result)}, with ${describePenalty(rules)}.`;
@@ -203,7 +204,7 @@ export function drawResult({ number, result, timeout, late, sealed }, workspace,
       { class: `score${!sealed && points >= points_max ? " full" : ""}` },
       el("h2", { id: "points" }, headline),
       tests.length && !nothingRan ? el("span", { class: "muted" }, tally) : "",
-      sealed ? "" : drawBar(points / (points_max || 1)),
+      sealed ? "" : drawBar(measureShare({ points, points_max })),
     ),
     ...remarks.map((text) => drawRemark(text)),
     compiler && el("pre", { id: "compiler" }, ...drawTrace(compiler, workspace)),
@@ -214,12 +215,12 @@ export function drawResult({ number, result, timeout, late, sealed }, workspace,
 }
 
 /** List the attempts, the latest first.
- * @type {(record: Pick<StudentView, "attempts" | "grade" | "rules">, shown: number | undefined, open: (number: number) => unknown) => HTMLElement} */
-export function drawAttempts({ attempts, grade, rules }, shown, open) {
+ * @type {(record: Pick<StudentView, "attempts" | "grade">, shown: number | undefined, open: (number: number) => unknown) => HTMLElement} */
+export function drawAttempts({ attempts, grade }, shown, open) {
   const items = attempts.toReversed().map((attempt) => {
     const { number, created, status, late, kept, returned, accepted, doubt } = attempt;
     const ungraded = doubt ? { open: "in doubt", correctable: "forbidden use" }[doubt] : "not graded";
-    const graded = attempt.sealed ? "sealed" : formatShare(deductPenalty(attempt, rules));
+    const graded = attempt.sealed ? "sealed" : formatShare(getNetScore(attempt));
     const outcome = { pending: "waiting", ungraded, graded }[status];
     const row = button(
       { class: "plain", "aria-current": number === shown && "true", "data-number": number },

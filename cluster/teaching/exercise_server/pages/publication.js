@@ -92,7 +92,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
 /** @type {(owner: Owner, checked: PublishedFolder, publish: Publish) => Promise<Outcome | null>} */
 export function publishNextVersion({ page }, { exercise, report }, publish) {
   const text =
-    "All its courses get the new version, unless they are archived. Links, rules and attempts stay. Earlier attempts keep their results until you regrade them.";
+    "All its courses get the new version, unless they are archived. Links, rules and attempts stay. Earlier attempts keep their results until you apply a regrade.";
   const name = createNameInput(exercise.name);
   const content = [
     el("p", {}, text),

@@ -2,7 +2,7 @@
 
 import { openDialog } from "./dialogs.js";
 import { button, el, sleep } from "./dom.js";
-import { formatError, formatPoints, scalePoints } from "./grade-notes.js";
+import { formatError, formatPoints } from "./grade-notes.js";
 import { capitalize } from "./hints.js";
 import { drawGradeTable, drawShare } from "./preview.js";
 import { exercisePath } from "./requests.js";
@@ -10,39 +10,47 @@ import { count } from "./text.js";
 
 const POLL_MS = 1000;
 
+/** The kinds of outcomes with their headings, in the order of the summary. The first three are always named. */
+const KINDS = {
+  gains: "Higher",
+  loses: "Lower",
+  none: "Unchanged",
+  "new maximum": "The same share of a new maximum",
+  graded: "With a grade afterwards",
+  ungraded: "Without a grade afterwards",
+  failed: "Without new points",
+};
+
+/** Select the gateway's preview for the chosen option.
+ * @type {(student: RegradedStudent, keepHigher: boolean) => {student: RegradedStudent, kind: keyof KINDS, after: StudentGrade | null, change: number, remark?: string}} */
+function selectOutcome(student, keepHigher) {
+  const { after, effect, change, remark } = keepHigher
+    ? { after: student.after_kept, effect: student.effect_kept, change: student.change_kept, remark: student.remark_kept }
+    : student;
+  if (student.failure) return { student, kind: "failed", after, change: 0, remark: `not regraded: ${student.failure}` };
+  return { student, kind: remark ? (after ? "graded" : "ungraded") : effect, after, change: change ?? 0, remark };
+}
+
 /** @type {(students: RegradedStudent[], keepHigher: boolean, withCourses: boolean) => (HTMLElement | string)[]} */
 function drawPreview(students, keepHigher, withCourses) {
-  const effects = students.map((student) => {
-    const after = keepHigher ? student.after_kept : student.after;
-    const maximum = (after ?? student.before)?.points_max ?? 0;
-    const difference = scalePoints(after, maximum) - scalePoints(student.before, maximum);
-    const isOpen = Boolean(student.failure || student.in_doubt);
-    const effect = isOpen ? "none" : keepHigher ? student.effect_kept : student.effect;
-    return { student, after, effect, isOpen, change: Number(difference.toFixed(6)) };
+  const outcomes = students.map((student) => selectOutcome(student, keepHigher));
+  /** @param {string} wanted */
+  const select = (wanted) => outcomes.filter(({ kind }) => kind === wanted);
+  const losses = select("loses").sort((one, other) => one.change - other.change);
+  const listed = [...select("failed"), ...losses, ...["ungraded", "gains", "graded"].flatMap(select)];
+  const rows = listed.map(({ student, kind, after, change, remark }) => {
+    const [sign, colour] = kind === "gains" ? ["+", "good"] : ["\u2212", "bad"];
+    const cell = remark
+      ? el("td", { class: kind !== "graded" && "warn" }, capitalize(remark))
+      : el("td", { class: `number ${colour}` }, sign + formatPoints(Math.abs(change)));
+    return { ...student, facts: [student.id, withCourses && student.course_name], cells: [drawShare(after), cell] };
   });
-  const [gains, losses] = ["gains", "loses"].map((kind) => effects.filter(({ effect }) => effect === kind));
-  const failures = effects.filter(({ isOpen }) => isOpen);
-  const rescaled = effects.filter(({ effect }) => effect === "new maximum").length;
-  const same = effects.length - gains.length - losses.length - failures.length - rescaled;
-  const listed = [...failures, ...losses.sort((one, other) => one.change - other.change), ...gains];
-  const rows = listed.map(({ student, after, isOpen, change }) => {
-    const facts = [student.id, withCourses && student.course_name, after?.unmarked && "unmarked"];
-    const [sign, kind] = change > 0 ? ["+", "good"] : ["\u2212", "bad"];
-    const problem = student.failure ? `Stays. ${capitalize(student.failure)}` : "In doubt until you decide";
-    const cells = isOpen
-      ? [el("td", { colspan: 2, class: "warn" }, problem)]
-      : [drawShare(after), el("td", { class: `number ${kind}` }, sign + formatPoints(Math.abs(change)))];
-    return { ...student, facts, cells };
+  const summary = Object.entries(KINDS).flatMap(([kind, heading], index) => {
+    const size = select(kind).length;
+    return size || index < 3 ? `${heading}: ${index ? size : count(size, "student")}.` : [];
   });
-  const summary = [
-    `Higher: ${count(gains.length, "student")}.`,
-    `Lower: ${losses.length}.`,
-    `Unchanged: ${same}.`,
-    rescaled > 0 && `The same share of a new maximum: ${rescaled}.`,
-    failures.length > 0 && `Without new points: ${failures.length}.`,
-  ];
   return [
-    el("p", { id: "effects", role: "status" }, summary.filter(Boolean).join(" ")),
+    el("p", { id: "effects", role: "status" }, summary.join(" ")),
     rows.length ? drawGradeTable(rows, "Change") : "",
   ];
 }
@@ -58,12 +66,12 @@ export function describeRegrade({ state, version, attempts, pending }) {
   }[state];
 }
 
-/** Start a regrade or join the one in progress, and return whether the teacher has applied it.
- * @type {(page: TeacherPage, place: Place, withCourses: boolean) => Promise<boolean>} */
+/** Start a regrade or join the one in progress, and return the teacher's decision in words; empty for none.
+ * @type {(page: TeacherPage, place: Place, withCourses: boolean) => Promise<string>} */
 export async function reviewRegrade({ root, gateway }, place, withCourses) {
   /** @type {Regrade | undefined} */
   let regrade;
-  /** @type {Promise<boolean> | undefined} */
+  /** @type {Promise<string> | undefined} */
   let decision;
   let hasAll = false;
   const status = el("p", { role: "status" }, "Starting the regrade.");
@@ -77,43 +85,49 @@ export async function reviewRegrade({ root, gateway }, place, withCourses) {
     el("label", {}, keepHigher, "Keep the earlier points where they are higher"),
     el("label", {}, giveBack, "Give the regraded attempts back"),
   );
-  /** @type {(method: string, body?: object) => void} */
-  const decide = (method, body) => {
+  /** @type {(method: string, done: string, body?: object) => void} */
+  const decide = (method, done, body) => {
     decision = gateway.call(method, exercisePath(place, "regrade"), body).then(
       () => {
         dialog.close();
-        return method === "PATCH";
+        return done;
       },
       (refusal) => {
         error.textContent = formatError(refusal);
-        return false;
+        return "";
       },
     );
   };
   const confirm = () =>
-    decide("PATCH", {
+    decide("PATCH", "The regrade was applied.", {
       version: regrade?.version,
       keep_higher: keepHigher.checked,
       give_back: giveBack.checked,
     });
-  const discard = button({ hidden: true }, () => decide("DELETE"), "Discard");
+  const discard = button({ hidden: true }, () => decide("DELETE", ""), "Discard");
+  const keep = button(
+    { hidden: true },
+    () => decide("PATCH", "The old points were kept.", { version: regrade?.version, keep_old: true }),
+    "Keep the old points",
+  );
   const again = button({ hidden: true }, () => follow(true), "Run all attempts again");
   const restore = button(
     { hidden: true },
-    () => decide("PATCH", { version: regrade?.version, restore_higher: true }),
+    () => decide("PATCH", "The higher points were restored.", { version: regrade?.version, restore_higher: true }),
     "Restore the higher points",
   );
   const apply = button({ class: "primary", hidden: true }, confirm, "Apply");
   const { dialog, closed } = openDialog(root, {
     ...{ id: "regrade", title: "Regrade", content: [status, progress, preview, options, error] },
-    ...{ leave: "Close", actions: [again, restore, discard, apply] },
+    ...{ leave: "Close", actions: [again, restore, discard, keep, apply] },
   });
   const draw = () => {
     if (!regrade) return;
-    const { state, attempts, pending } = regrade;
+    const { state, attempts, pending, outdated } = regrade;
     status.textContent = describeRegrade(regrade);
     Object.assign(progress, { hidden: state !== "running", max: attempts || 1, value: attempts - pending });
-    discard.hidden = state !== "running" && state !== "ready";
+    keep.hidden = !outdated || state === "applying";
+    discard.hidden = !keep.hidden || (state !== "running" && state !== "ready");
     again.hidden = state !== "none" && (state !== "ready" || hasAll);
     options.hidden = apply.hidden = state !== "ready";
     restore.hidden = state !== "none" || !regrade.restorable.length;
@@ -141,6 +155,9 @@ export async function reviewRegrade({ root, gateway }, place, withCourses) {
       } catch (refusal) {
         error.textContent = formatError(refusal);
         progress.hidden = status.hidden = !regrade;
+        // If the quota has no room for new results, the teacher can still keep the old ones.
+        regrade ??= await gateway.call("GET", exercisePath(place, "regrade")).catch(() => undefined);
+        keep.hidden = !regrade?.outdated;
       }
       if (regrade?.state !== "running") break;
       await sleep(POLL_MS);
@@ -150,5 +167,5 @@ export async function reviewRegrade({ root, gateway }, place, withCourses) {
   keepHigher.addEventListener("change", draw);
   follow(false);
   await closed;
-  return (await decision) ?? false;
+  return (await decision) ?? "";
 }

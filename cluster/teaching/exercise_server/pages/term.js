@@ -6,14 +6,10 @@ import { Notice } from "./dialogs.js";
 import { button, el, redraw } from "./dom.js";
 import { NEW } from "./folder-draft.js";
 import { confirmChange, finishChange } from "./forms.js";
-import { drawTag, formatDate, formatPoints, formatShare } from "./grade-notes.js";
+import { drawOutdated, drawTag, formatDate, formatPoints, formatShare, measureShare } from "./grade-notes.js";
 import { drawBar } from "./grades.js";
 import { invite } from "./invitation.js";
 import { nameColumn, StudentTable } from "./student-table.js";
-
-/** The sum is rounded, so that no binary fraction shows.
- * @param {number[]} numbers */
-const addUp = (numbers) => Number(numbers.reduce((sum, number) => sum + number, 0).toFixed(6));
 
 /** @typedef {CourseStudent} Row */
 
@@ -89,11 +85,11 @@ export class TermScreen {
       name: `No grade in ${index + 1}: ${title}`,
       accepts: (/** @type {Row} */ { scores }) => !scores[index],
     }));
-    this.#table.show(this.#rows, this.#listColumns(), [UNSUBMITTED, ...filters]);
+    this.#table.show(this.#rows, this.#listColumns(term.points_max), [UNSUBMITTED, ...filters]);
     redraw(
       this.#summary,
       el("h2", {}, "Exercises, with mean points"),
-      el("ul", { id: "rates" }, ...exercises.map((exercise, index) => this.#drawExercise(exercise, index))),
+      el("ul", { id: "rates" }, ...exercises.map((exercise, index) => this.#drawExercise(exercise, index, term.means[index]))),
       exercises.length ? "" : el("p", { class: "nothing" }, "There are no exercises yet."),
     );
   }
@@ -121,10 +117,9 @@ export class TermScreen {
     ];
   }
 
-  /** @type {(exercise: CourseExercise, index: number) => HTMLElement} */
-  #drawExercise({ id, title, points_max, rules }, index) {
+  /** @type {(exercise: CourseExercise, index: number, mean: number | null) => HTMLElement} */
+  #drawExercise({ id, title, points_max, rules }, index, mean) {
     const given = this.#rows.flatMap(({ points }) => points[index] ?? []);
-    const mean = addUp(given) / (given.length || 1);
     const due = rules.closed ? "closed" : rules.deadline && `due ${formatDate(rules.deadline, false)}`;
     const facts = [`${given.length} of ${this.#rows.length} graded`, due].filter(Boolean).join(" · ");
     const row = button(
@@ -133,14 +128,13 @@ export class TermScreen {
       el("span", { class: "index" }, String(index + 1)),
       el("span", {}, el("b", {}, title), el("small", { class: "muted" }, facts)),
       el("span", { class: "share" }, given.length ? formatShare({ points: mean, points_max }) : ""),
-      drawBar(mean / (points_max || 1)),
+      drawBar(measureShare({ points: mean, points_max })),
     );
     return el("li", {}, row);
   }
 
-  /** @returns {import("./student-table.js").Column<Row>[]} */
-  #listColumns() {
-    const maximum = addUp(this.#exercises.map(({ points_max }) => points_max));
+  /** @type {(maximum: number) => import("./student-table.js").Column<Row>[]} */
+  #listColumns(maximum) {
     /** @type {(exercise: CourseExercise, index: number) => import("./student-table.js").Column<Row>} */
     const describeColumn = ({ id, name, title }, index) => ({
       name,
@@ -158,6 +152,9 @@ export class TermScreen {
             draft,
             row.in_doubt?.includes(index) ? drawTag("in doubt", "caution") : "",
             row.unmarked?.includes(index) ? drawTag("unmarked", "caution") : "",
+            row.ungraded?.includes(index) ? drawTag("not graded", "caution") : "",
+            row.unadopted?.includes(index) ? drawTag("to adopt", "caution") : "",
+            row.outdated?.includes(index) ? drawOutdated(row.awaits_regrade?.includes(index)) : "",
             el("u", {}, text),
           ),
         ];
@@ -168,8 +165,8 @@ export class TermScreen {
       {
         name: `Total of ${formatPoints(maximum)}`,
         kind: "number total",
-        key: ({ total }) => total,
-        draw: ({ total, in_doubt, unmarked }) => [in_doubt || unmarked ? "–" : formatPoints(total)],
+        key: ({ total, unfinished }) => (unfinished ? -1 : total),
+        draw: ({ total, unfinished }) => [unfinished ? "–" : formatPoints(total)],
       },
       ...this.#exercises.map(describeColumn),
     ];

@@ -49,7 +49,7 @@ def _change_students(asked: StudentsChange, scope: CourseScope) -> ClassChange:
     ids = departures.find_ids(scope, asked.students)
     if asked.action == "adopt":
         with open_change(scope, find_extent(scope.execute, scope.course)) as target:
-            return adopt(target.execute, scope.course, ids, scope.now, scope.call.name)
+            return adopt(target.engine, scope.course, ids, scope.now, scope.call.name)
     return departures.change_admission(
         scope, ids, Admission.DROPPED if asked.action == "drop" else Admission.ADMITTED
     )

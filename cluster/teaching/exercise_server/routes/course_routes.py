@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Container, Iterable
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import attrs
-from msgspec import UNSET
+from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from twisted.web.server import Request
@@ -42,9 +42,11 @@ from cluster.teaching.exercise_server.service.adoption import count_adoptable
 from cluster.teaching.exercise_server.service.credentials import CourseCredential
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.enrolment import identify_students, refuse_known
+from cluster.teaching.exercise_server.service.outdated import Outdated
 from cluster.teaching.exercise_server.service.preview import open_change
 from cluster.teaching.exercise_server.service.problems import Conflict, NotFound, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.teachers import CourseScope, TeacherCall, Transaction
+from cluster.teaching.exercise_server.service.term_table import read_states
 from cluster.teaching.exercise_server.service.unfinished import list_unfinished
 from cluster.teaching.exercise_server.store import courses, drafts, rosters, standings
 from cluster.teaching.exercise_server.store.courses import MemberRecord
@@ -52,7 +54,8 @@ from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
 from cluster.teaching.exercise_server.store.scratch import Extent
-from cluster.teaching.scoring.gradebook.grade_tables import scale_scores, tabulate_term
+from cluster.teaching.scoring.gradebook.grade_tables import find_unfinished, scale_scores, tabulate_term
+from cluster.teaching.scoring.gradebook.grades import add_up, compute_mean
 
 COURSE = f"{COURSES}/<course>"
 
@@ -163,12 +166,15 @@ def _tabulate(scope: CourseScope, added: Container[str] = ()) -> Rendering:
     drafted = drafts.list_unsubmitted_ids(execute, selections)
     dropped = rosters.list_dropped(execute, course)
     adoptable = count_adoptable(execute, course)
+    states = read_states(execute, course, offered, {each.external for each in members})
 
     def describe(member: MemberRecord) -> CourseStudent:
         rows = [each.get(member.external) for each in columns]
         scores = tuple(row.score if row else None for row in rows)
         has_link = not (course.platform or member.revoked) and (not call.link or member.external in added)
-        return CourseStudent(
+        outdated = [each.outdated.get(member.external) for each in states]
+        unexplained = [not (row and (row.score or row.is_withheld or row.is_unmarked)) for row in rows]
+        student = CourseStudent(
             member.id,
             member.external,
             member.name,
@@ -177,22 +183,39 @@ def _tabulate(scope: CourseScope, added: Container[str] = ()) -> Rendering:
             call.sign(CourseCredential(course.id, member.id, member.generation)) if has_link else UNSET,
             *scale_scores(scores, offered),
             unsubmitted=tuple(member.external in each for each in drafted),
-            in_doubt=tuple(at for at, row in enumerate(rows) if row and row.is_withheld) or UNSET,
-            unmarked=tuple(at for at, row in enumerate(rows) if row and row.is_unmarked) or UNSET,
+            in_doubt=_list_positions(row and row.is_withheld for row in rows),
+            unmarked=_list_positions(row and row.is_unmarked for row in rows),
+            ungraded=_list_positions(
+                unexplained[at] and member.external in each.with_work for at, each in enumerate(states)
+            ),
+            unadopted=_list_positions(
+                unexplained[at] and member.external in each.with_outside_work
+                for at, each in enumerate(states)
+            ),
+            outdated=_list_positions(outdated),
+            awaits_regrade=_list_positions(each is Outdated.HELD for each in outdated),
         )
+        return replace(student, unfinished=True) if find_unfinished(student) else student
 
     def render() -> CourseTable:
         rows = [*map(describe, _list_launched(columns) if course.platform else members)]
+        students = tuple(each for each in rows if each.id not in dropped)
         table = CourseTable(
             described,
             offered,
-            students=tuple(each for each in rows if each.id not in dropped),
+            students=students,
             dropped=tuple(each for each in rows if each.id in dropped),
             adoptable=adoptable,
+            points_max=add_up(each.points_max for each in offered),
+            means=tuple(compute_mean(each.points[at] for each in students) for at in range(len(offered))),
         )
         return replace(table, export=tabulate_term(table)) if "export" in call.flags else table
 
     return Rendering((described.students + len(dropped)) * (ROW_BYTES + _CELL_BYTES * len(offered)), render)
+
+
+def _list_positions(conditions: Iterable[object]) -> tuple[int, ...] | UnsetType:
+    return tuple(at for at, condition in enumerate(conditions) if condition) or UNSET
 
 
 def _list_launched(columns: list[dict[str, standings.ScoreRow]]) -> list[MemberRecord]:

@@ -34,6 +34,7 @@ from cluster.teaching.exercise_server.service.documents import decode_attempt, d
 from cluster.teaching.exercise_server.service.enrolment import identify_students
 from cluster.teaching.exercise_server.service.marks import list_comments, save_marks, warn_of_marks
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
+from cluster.teaching.exercise_server.service.outdated import Outdated, read_outdated
 from cluster.teaching.exercise_server.service.preview import Grades, open_change
 from cluster.teaching.exercise_server.service.problems import NotFound, QuotaFull
 from cluster.teaching.exercise_server.service.rules import check_extension, list_warnings
@@ -43,6 +44,7 @@ from cluster.teaching.exercise_server.store import attempts, courses, drafts, ex
 from cluster.teaching.exercise_server.store.exercises import Selection
 from cluster.teaching.exercise_server.store.scratch import Extent
 from cluster.teaching.scoring.gradebook.grade_tables import tabulate_gradebook
+from cluster.teaching.scoring.gradebook.grades import compute_mean, scale_points, show_penalty
 
 STUDENTS = f"{EXERCISE}/students"
 STUDENT = f"{STUDENTS}/<student>"
@@ -118,7 +120,8 @@ class GradebookRoutes(Endpoints):
         def render() -> Attempt:
             attempt, results = decode_attempt(stored, standing.rules)
             result = results.select(reveal=True) if results else None
-            return replace(attempt, result=result, marks=standing.find_marks(number) or UNSET)
+            attempt = replace(attempt, result=result, marks=standing.find_marks(number) or UNSET)
+            return show_penalty(attempt, standing.rules)
 
         return Rendering(stored.size, render)
 
@@ -140,6 +143,7 @@ class GradebookRoutes(Endpoints):
                     for row in rows
                 )
                 book = Gradebook(described, rules, columns, graded, rows, convert_unix_time(scope.now))
+                book = _add_mean(book)
                 return replace(book, export=tabulate_gradebook(book)) if "export" in call.flags else book
 
             return scope.describe(), ROW_BYTES * len(found) + sum(map(len, outcomes.values())), render
@@ -160,6 +164,13 @@ class GradebookRoutes(Endpoints):
         return list_comments(scope)
 
 
+def _add_mean(book: Gradebook) -> Gradebook:
+    grades = filter(None, (row.student.grade for row in book.rows))
+    maximum = book.exercise.points_max
+    mean = compute_mean(scale_points(each.points, each.points_max, maximum) for each in grades)
+    return book if mean is None else replace(book, mean=mean)
+
+
 def _list(scope: Scope) -> Rendering:
     found = read_standings(scope.execute, scope.exercise, scope.listed)
     students = _describe_students(scope, scope.selection, found)
@@ -171,11 +182,19 @@ def _describe_students(scope: Scope, selection: Selection, found: list[Standing]
     unsubmitted = drafts.list_unsubmitted(scope.execute, selection)
     deliveries = lti.list_deliveries(scope.execute, selection)
     doubts = read_doubts(scope.execute, found)
+    outdated = read_outdated(scope.execute, found)
     sign = scope.call.sign_for_token
-    return (
-        describe_student(each, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}), scope.now)
-        for at, each in ((each.student.id, each) for each in found)
-    )
+
+    def describe(standing: Standing) -> Student:
+        at = standing.student.id
+        student = describe_student(
+            standing, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}), scope.now
+        )
+        if at not in outdated:
+            return student
+        return replace(student, outdated=True, awaits_regrade=outdated[at] is Outdated.HELD or UNSET)
+
+    return map(describe, found)
 
 
 def _detail(scope: Scope, number: int) -> StudentDetails:
@@ -186,7 +205,7 @@ def _detail(scope: Scope, number: int) -> StudentDetails:
     return StudentDetails(
         student,
         rules,
-        tuple(standing.attempts),
+        tuple(show_penalty(each, rules) for each in standing.attempts),
         tuple(standings.list_histories(scope.execute, [number])[number]),
         (*warnings, *check_extension(rules, standing.student.adjustments)),
         standing.version.points_max,

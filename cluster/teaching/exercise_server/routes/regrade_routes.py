@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection
 from functools import partial
 from typing import Literal
 
-import attrs
-from msgspec import UNSET
-from msgspec.structs import replace
-
-from cluster.api.exercises import StudentGrade
-from cluster.api.gradebook import Regrade, RegradeConfirmation, RegradedStudent
+from cluster.api.gradebook import Regrade, RegradeConfirmation
+from cluster.gateway.problems import invalid
 from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
@@ -26,11 +22,12 @@ from cluster.teaching.exercise_server.service import regrading
 from cluster.teaching.exercise_server.service.preview import savepoint
 from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import Reason
-from cluster.teaching.exercise_server.service.standings import Cohort, Standing, read_standings
+from cluster.teaching.exercise_server.service.regrade_preview import preview_regrade, preview_restoring
+from cluster.teaching.exercise_server.service.standings import Cohort, read_standings
 from cluster.teaching.exercise_server.service.teachers import Scope, TeacherCall
-from cluster.teaching.exercise_server.store import attempts, exercises, regrades, standings
+from cluster.teaching.exercise_server.store import attempts, exercises, outdated, regrades, standings
 from cluster.teaching.exercise_server.store.regrades import NewResult
-from cluster.teaching.scoring.gradebook.grades import compare_grades, is_corrected
+from cluster.teaching.scoring.gradebook.grades import is_corrected
 
 REGRADE = f"{EXERCISE}/regrade"
 
@@ -55,7 +52,7 @@ class RegradeRoutes(Endpoints):
 
     @_regrade_route("PATCH", REGRADE, "confirmRegrade")
     async def confirm(self, call: TeacherCall, asked: RegradeConfirmation, exercise: str) -> Rendering:
-        """Apply the new results.
+        """Apply the new results, or with `keep_old` keep the old points.
 
         Any gateway of the store continues if this one dies.
         """
@@ -63,7 +60,10 @@ class RegradeRoutes(Endpoints):
 
     @_regrade_route("DELETE", REGRADE, "discardRegrade")
     async def discard(self, call: TeacherCall, exercise: str) -> Rendering:
-        """Discard the new results."""
+        """Discard the new results.
+
+        The grades of older versions still wait for a regrade, or for `keep_old`.
+        """
         return await self._change(
             call, exercise, lambda scope: regrades.discard(scope.execute, scope.selection)
         )
@@ -93,7 +93,13 @@ def _start(scope: Scope) -> None:
 def _confirm(asked: RegradeConfirmation, scope: Scope) -> None:
     if asked.version != scope.version.number:
         raise Conflict(f"the exercise has version {scope.version.number} now: start the regrade again")
+    if asked.keep_old and (asked.keep_higher or asked.give_back or asked.restore_higher):
+        raise invalid("$.keep_old", "it applies no regrade: leave out the other options")
     for cohort in scope.list_changeable_cohorts():
+        if asked.keep_old:
+            regrades.discard(scope.execute, cohort.selection)
+            outdated.keep(scope.execute, cohort.selection, cohort.version.number)
+            continue
         if asked.restore_higher:
             _restore_higher(scope, cohort)
             continue
@@ -143,12 +149,16 @@ def _read(scope: Scope) -> Rendering:
     results = regrades.list_by_student(scope.execute, scope.selection)
     shares = regrades.list_higher_shares(scope.execute, scope.selection)
     found = read_standings(scope.execute, scope.exercise, scope.selection) if results or shares else []
+    outdated_count = sum(
+        attempts.count(scope.execute, each.selection, each.version.number)[1]
+        for each in scope.list_changeable_cohorts()
+    )
 
     def render() -> Regrade:
         every = [each for own in results.values() for each in own.values()]
         changeable = [each for each in found if not (each.course and each.course.is_archived)]
-        students = (_preview(each, results.get(each.student.id, {})) for each in changeable if results)
-        restorable = (_preview_restoring(each, shares.get(each.student.id, {})) for each in changeable)
+        students = (preview_regrade(each, results.get(each.student.id, {})) for each in changeable if results)
+        restorable = (preview_restoring(each, shares.get(each.student.id, {})) for each in changeable)
         return Regrade(
             state=_name_state(every),
             version=scope.version.number,
@@ -156,6 +166,7 @@ def _read(scope: Scope) -> Rendering:
             pending=sum(each.is_pending for each in every),
             students=tuple(filter(None, students)),
             restorable=tuple(filter(None, restorable)),
+            outdated=outdated_count,
         )
 
     return Rendering(ROW_BYTES * len(found), render)
@@ -167,48 +178,3 @@ def _name_state(results: list[NewResult]) -> Literal["none", "running", "ready",
     if all(each.confirmation for each in results):
         return "applying"
     return "running" if any(each.is_pending for each in results) else "ready"
-
-
-def _preview(standing: Standing, results: Mapping[int, NewResult]) -> RegradedStudent | None:
-    """Return None for a student who lacks a result, or takes no part."""
-    scaled = regrading.scale_manual_points(standing.student, standing.version.points_max)
-    if not regrading.is_complete(results) or not (results or scaled != standing.student):
-        return None
-    failure = regrading.explain_failure(standing.attempts, results)
-
-    def regrade(*, keep_higher: bool) -> Standing:
-        replaced = regrading.replace_results(
-            standing.attempts, {} if failure else results, keep_higher=keep_higher
-        )
-        return attrs.evolve(standing, student=scaled, attempts=replaced)
-
-    after = regrade(keep_higher=False)
-    described = _describe(standing, after.provisional, regrade(keep_higher=True).provisional, failure)
-    return replace(described, in_doubt=bool(after.in_doubt) or UNSET)
-
-
-def _preview_restoring(standing: Standing, shares: Mapping[int, float]) -> RegradedStudent | None:
-    if not shares:
-        return None
-    grade = attrs.evolve(standing, attempts=regrading.restore_higher(standing.attempts, shares)).provisional
-    described = _describe(standing, standing.provisional, grade, "")
-    return described if described.effect_kept == "gains" else None
-
-
-def _describe(
-    standing: Standing, after: StudentGrade | None, after_kept: StudentGrade | None, failure: str
-) -> RegradedStudent:
-    before = standing.provisional
-    return RegradedStudent(
-        number=standing.student.id,
-        id=standing.student.external,
-        name=standing.student.name,
-        course=standing.course.id if standing.course else "",
-        course_name=standing.course.name if standing.course else "",
-        before=before,
-        after=after,
-        after_kept=after_kept,
-        failure=failure,
-        effect=compare_grades(before, after),
-        effect_kept=compare_grades(before, after_kept),
-    )

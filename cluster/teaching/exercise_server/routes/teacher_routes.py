@@ -123,7 +123,6 @@ class Publisher(Endpoints):
                 (cohort.selection.exercise, cohort.version.number)
                 for cohort in (read_cohorts(transaction.execute, record).values() if record else ())
                 if not cohort.is_archived
-                and cohort.version.points_max == loaded.summary.points_max
                 and attempts.count(transaction.execute, cohort.selection, cohort.version.number)[0]
             }
 
@@ -131,7 +130,7 @@ class Publisher(Endpoints):
         for exercise, number in await call.transact(read, is_reading=True):
             with suppress(ConfigError, Unavailable):  # an unreadable version counts as different
                 stored = await self._catalog.get(exercise, number)
-                compare = partial(have_same_tests, stored.version.rubric, loaded.version.rubric)
+                compare = partial(have_same_tests, stored.version, loaded.version)
                 if await call.offload(loaded.weight, compare):
                     found.add(number)
         return found

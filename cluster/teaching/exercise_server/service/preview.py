@@ -23,7 +23,7 @@ from cluster.teaching.exercise_server.service.rules import adjust_rules
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
 from cluster.teaching.exercise_server.service.teachers import Scope, Transaction
 from cluster.teaching.exercise_server.service.twins import find_twins
-from cluster.teaching.exercise_server.store import exercises, standings
+from cluster.teaching.exercise_server.store import exercises, outdated, standings
 from cluster.teaching.exercise_server.store.exercises import (
     NO_COURSE,
     ExerciseRecord,
@@ -161,6 +161,7 @@ def describe_change(scope: Scope, before: Snapshot | None, course: str, rules: C
         scope.describe(),
         warnings=(
             *list_change_warnings(change),
+            *_check_held(scope.execute, before, after),
             *_check_own_rules(after.grades, course, rules),
             *_check_twins(before, after, course),
         ),
@@ -175,6 +176,21 @@ def _hide_other_courses(exercise: Exercise, course: str) -> Exercise:
         for at, each in enumerate(exercise.courses, 1)
     )
     return msgspec.structs.replace(exercise, courses=hidden)
+
+
+def _check_held(execute: Execute, before: Snapshot | None, after: Snapshot) -> Iterator[str]:
+    """Tell the teacher of a new version that exports wait for their decision."""
+    if before is None or before.exercise.version == after.exercise.version:
+        return
+    version = after.exercise.version
+    groups = [
+        (each.selection, version) for each in after.grades.cohorts.values() if each.version.number == version
+    ]
+    if any(any(own.values()) for own in outdated.list_by_student(execute, groups).values()):
+        yield (
+            "The gateway prepares the regrade. Exports leave out the grades that it can change, "
+            "until you apply it or keep the old points"
+        )
 
 
 def _check_twins(before: Snapshot | None, after: Snapshot, course: str) -> Iterator[str]:

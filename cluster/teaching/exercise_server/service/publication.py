@@ -9,7 +9,8 @@ Courses share an exercise, so a publication must decide whom it reaches:
   own. The exception is `practice`, because the practice link belongs to no course.
 - An archived course always keeps its version, because its grades are final.
 
-A cohort keeps a version by pinning it. Without a pin, it has the newest.
+A cohort keeps a version by pinning it. Without a pin, it has the newest. If a cohort gets other tests, the
+regrade of its attempts is prepared at once; see `outdated`.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from msgspec import UNSET
 from cluster.api.exercises import Publication, Rules, RulesAsked
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.exercise_server.service.outdated import prepare_regrade
 from cluster.teaching.exercise_server.service.part_changes import PartChanges, move_marks
 from cluster.teaching.exercise_server.service.problems import QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
@@ -33,7 +35,7 @@ from cluster.teaching.exercise_server.service.rules import (
     list_overrides,
 )
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
-from cluster.teaching.exercise_server.store import attempts, courses, exercises
+from cluster.teaching.exercise_server.store import attempts, courses, exercises, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.scratch import Extent
@@ -63,10 +65,13 @@ def find_extent(execute: Execute, exercise: ExerciseRecord, asked: Publication) 
 def store_publication(
     engine: Engine, earlier: ExerciseRecord | None, new: NewVersion, asked: Publication, now: float
 ) -> tuple[ExerciseRecord, CourseRecord | None, PartChanges]:
-    """Return the exercise, the publication's course, and its effect on marks. The caller rolls a refusal back.
+    """Return the exercise, the publication's course, and its effect on marks.
+
+    After a refusal, the caller must roll back.
 
     Raises:
-        HttpProblem: 409, the course is archived, or see `move_marks`; 413, a limit is exceeded; 422, the rules are invalid.
+        HttpProblem: 409, the course is archived, or see `move_marks`; 413, a limit is exceeded;
+            422, the rules are invalid.
     """
     execute = engine.execute
     exercise = _number_version(earlier, new.exercise)
@@ -88,11 +93,16 @@ def store_publication(
         _pin(execute, cohort, cohort.version if keeps_version else None)
         if not keeps_version:
             recipients.append(cohort)
-        if not keeps_version and cohort.version.number in new.same_tests:  # its attempts need no regrade
-            attempts.carry_over(execute, cohort.selection, cohort.version.number, exercise.newest.number)
     part_changes = move_marks(execute, recipients, exercise.newest, asked)
     if not exercises.add_version(engine, attrs.evolve(exercise, rules=rules), new.content):
         raise QuotaFull
+    for cohort in recipients:
+        old, version = cohort.version.number, exercise.newest.number
+        if old in new.same_tests:
+            attempts.carry_over(execute, cohort.selection, old, version)
+            regrades.carry_over(execute, cohort.selection, old, version)
+        else:
+            prepare_regrade(engine, exercise.tenant, cohort.selection, version)
 
     if asked.course and course is None:
         course = courses.add(execute, exercise.tenant, asked.course)

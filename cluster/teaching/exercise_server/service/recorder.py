@@ -20,7 +20,7 @@ from cluster.teaching.exercise_server.store import attempts, courses, exercises,
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
 from cluster.teaching.exercise_server.store.regrades import NewResult
 from cluster.teaching.exercise_server.store.standings import Outcome, RecordedGrade
-from cluster.teaching.scoring.gradebook.grades import find_submission_time
+from cluster.teaching.scoring.gradebook.grades import find_submission_time, is_corrected
 
 STALE_MAX = 100
 """Stale students that one transaction takes, so that it delays no others for long."""
@@ -112,6 +112,14 @@ class _Recording:
         if any(result.version != version for result in results.values()):
             regrades.discard(self._execute, own, except_version=version)
             results = {number: result for number, result in results.items() if result.version == version}
+        if corrected := [
+            each.number
+            for each in standing.attempts
+            if each.number in results and is_corrected(each, standing.attempts, standing.rules)
+        ]:  # the student may submit the correction while the regrade waits
+            regrades.discard(self._execute, own, numbers=corrected)
+            attempts.set_version(self._execute, [(student.id, each) for each in corrected], version)
+            results = {number: result for number, result in results.items() if number not in corrected}
         confirmations = {result.confirmation for result in results.values()}
         if (
             len(confirmations) != 1

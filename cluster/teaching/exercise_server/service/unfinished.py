@@ -9,6 +9,7 @@ import attrs
 
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.adoption import count_adoptable
 from cluster.teaching.exercise_server.service.rules import adjust_rules, extends_deadline
 from cluster.teaching.exercise_server.service.standings import Cohort, find_seal
 from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, regrades
@@ -18,11 +19,15 @@ from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
 def list_unfinished(execute: Execute, course: CourseRecord, now: float) -> tuple[str, ...]:
     """Return a warning for each regrade, outdated attempts, doubts, drafts and extensions of an exercise."""
-    return tuple(
+    warnings = tuple(
         f"{exercise.name}: {text}"
         for offering, exercise in courses.list_exercises(execute, course)
         for text in _check_cohort(execute, Cohort.resolve(exercise, offering), now)
     )
+    if adoptable := count_adoptable(execute, course):
+        students = pluralize(adoptable, "student")
+        warnings += (f"archiving leaves out what {students} did with links from outside the course",)
+    return warnings
 
 
 def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]:
@@ -32,7 +37,7 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
     _total, outdated = attempts.count(execute, selection, cohort.version.number)
     if found := [each for each in students if each.id in regraded]:
         yield f"archiving discards the unconfirmed regrade of {_name(found)}"
-    elif outdated:
+    if outdated:
         yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
     if withheld := exercises.count_students(execute, selection, attempts.IS_WITHHELD):
         yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"

@@ -25,6 +25,7 @@ from cluster.teaching.exercise_server.store.attempts import (
     read_doubt,
 )
 from cluster.teaching.exercise_server.store.exercises import Selection
+from cluster.teaching.exercise_server.store.outdated import HELD
 from cluster.teaching.exercise_server.store.quota import has_room
 
 LOOKAHEAD = 500
@@ -36,6 +37,7 @@ _ALL = "(attempts.version <> ? OR attempts.points_max IS NOT NULL)"
 """Attempts of another version, and all that have a program and a result."""
 _OUTDATED = "(attempts.version <> ? OR (attempts.points IS NULL AND attempts.points_max IS NOT NULL))"
 """Attempts of another version, and those that failed although they have a program."""
+_HELD = f"(attempts.version <> ? AND attempts.valid_version = {HELD})"
 
 
 @attrs.frozen
@@ -72,16 +74,24 @@ class Replacement(NamedTuple):
 
 
 def start(
-    engine: Engine, tenant: str, version: int, selection: Selection, *, everything: bool = False
+    engine: Engine,
+    tenant: str,
+    version: int,
+    selection: Selection,
+    *,
+    everything: bool = False,
+    only_held: bool = False,
 ) -> bool:
     """Queue the attempts that need it, and again those that failed; return False if the quota is too full.
 
-    `version` is that of these students. With `everything`, those that it has graded are queued too.
+    `version` is that of these students. With `everything`, those that it has graded are queued too. For
+    `only_held` see `outdated`.
 
     `due` is the position in this regrade, so a long one does not delay a later one until its end.
     """
     execute = engine.execute
-    wanted = f"{selection.condition} AND {_ALL if everything else _OUTDATED} AND {_UNQUEUED}"
+    kind = _ALL if everything else _HELD if only_held else _OUTDATED
+    wanted = f"{selection.condition} AND {kind} AND {_UNQUEUED}"
     values = (*selection.values, version)
     (size,) = execute(
         "SELECT coalesce(sum(length(results)), 0)"  # noqa: S608 (constants)
@@ -195,9 +205,23 @@ def set_kept(execute: Execute, student: int, attempt: AttemptSummary) -> None:
     )
 
 
-def discard(execute: Execute, selection: Selection, *, except_version: int = 0) -> None:
+def carry_over(execute: Execute, selection: Selection, old_version: int, version: int) -> None:
+    """Let a regrade go on for a new version that has the same tests."""
+    execute(
+        f"UPDATE regrades SET version = ? WHERE version = ? AND {_restrict(selection)}",  # noqa: S608 (constants)
+        (version, old_version, *selection.values),
+    )
+
+
+def discard(
+    execute: Execute, selection: Selection, *, except_version: int = 0, numbers: Collection[int] = ()
+) -> None:
+    """Delete new results; with `numbers`, only those of the attempts that have them."""
     rows = f"regrades WHERE version <> ? AND {_restrict(selection)}"
     values = (except_version, *selection.values)
+    if numbers:
+        rows += " AND (SELECT number FROM attempts WHERE attempts.id = regrades.attempt) IN ?"
+        values += (list(numbers),)
     execute(
         "UPDATE exercises SET size = size"  # noqa: S608 (constants)
         f" - (SELECT coalesce(sum(length(results)), 0) FROM {rows}) WHERE id = ?",
@@ -269,6 +293,9 @@ def finish(execute: Execute, results: Sequence[GradedAttempt]) -> list[GradedAtt
         if earlier is not None:
             stored.append(graded)
             charges.append((attempt.exercise, len(graded.encoded) - earlier))
+    if overtaken := [attempt for attempt, *_identity in earlier_sizes]:
+        # A publication has queued these again, and this gateway's renewals have kept them from being claimed.
+        execute("UPDATE regrades SET due = 0 WHERE attempt IN ?", (overtaken,))
     values = [(*graded.columns, graded.encoded) for graded in stored]
     execute(
         "UPDATE regrades SET due = NULL, points = given.points, points_max = given.points_max,"

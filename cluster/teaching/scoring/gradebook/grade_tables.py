@@ -10,12 +10,20 @@ from datetime import datetime
 
 import msgspec
 
-from cluster.api.exercises import Score, Student
-from cluster.api.gradebook import CourseExercise, CourseTable, Gradebook, GradebookColumn, Table
+from cluster.api.exercises import Score, Student, StudentGrade
+from cluster.api.gradebook import (
+    CourseExercise,
+    CourseStudent,
+    CourseTable,
+    Gradebook,
+    GradebookColumn,
+    OwnExercise,
+    Table,
+)
 from cluster.api.times import format_time
 from cluster.formatting import number
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
-from cluster.teaching.scoring.gradebook.grades import scale_points
+from cluster.teaching.scoring.gradebook.grades import add_up, scale_points
 
 Cell = str | float | None
 
@@ -54,7 +62,7 @@ _COMMAND_LAYOUT: dict[str, Callable[[Student], Cell]] = {
     "Name": lambda student: student.name,
     "Course": lambda student: student.course_name,
     "Course ID": lambda student: student.course,
-    "Points": lambda student: student.points,
+    "Points": lambda student: None if student.awaits_regrade else student.points,
     "Out of": lambda student: student.points_max,
     "Attempts": lambda student: student.accepted_attempts,
     "Counted attempt": lambda student: student.counted,
@@ -106,7 +114,7 @@ def _add_parts(table: Table, students: Sequence[Student]) -> Table:
     if names:
         table[0] += ["Points: Tests", *(f"Points: {label_part(name, names)}" for name in names)]
         for row, student in zip(table[1:], students, strict=True):
-            row.append(None if student.tests is msgspec.UNSET else student.tests)
+            row.append(None if student.tests is msgspec.UNSET or student.awaits_regrade else student.tests)
             row += map((student.marks or {}).get, names)
     return table
 
@@ -115,7 +123,8 @@ def tabulate_gradebook(book: Gradebook) -> Table:
     """Return the table of the teacher's page, which has a further column for each test."""
     table: Table = [[*_PAGE_LAYOUT, *_label_tests(book.columns)]]
     for row in book.rows:
-        outcomes = map(_OUTCOMES.get, row.outcomes.ljust(len(book.columns)))
+        final = "" if row.student.awaits_regrade else row.outcomes
+        outcomes = map(_OUTCOMES.get, final.ljust(len(book.columns)))
         table.append([*_list_cells(row.student, _PAGE_LAYOUT), *outcomes])
     return _add_parts(table, [row.student for row in book.rows])
 
@@ -126,23 +135,33 @@ def tabulate_term(term: CourseTable) -> Table:
     table: Table = [["ID", "Name", "Course", *headings, "Total"]]
     course = term.course.name or term.course.id[:SHORT_ID]
     for student in term.students:
-        points, total = scale_scores(student.scores, term.exercises)
-        unmarked = student.unmarked or ()
-        cells = ("unmarked" if at in unmarked else each for at, each in enumerate(points))
-        is_final = not (student.in_doubt or unmarked)
-        table.append([student.id, student.name, course, *cells, total if is_final else None])
+        unfinished = find_unfinished(student)
+        cells = (unfinished.get(at, each) for at, each in enumerate(student.points))
+        table.append([student.id, student.name, course, *cells, None if unfinished else student.total])
     return table
 
 
+def find_unfinished(student: CourseStudent) -> dict[int, str | None]:
+    """Return what an export has in place of the points that are not final, by the exercises' positions."""
+    causes = (
+        (student.unadopted, "to adopt"),
+        (student.ungraded, "not graded"),
+        (student.awaits_regrade, "to regrade"),
+        (student.unmarked, "unmarked"),
+        (student.in_doubt, None),
+    )
+    return {at: cell for positions, cell in causes for at in positions or ()}
+
+
 def scale_scores(
-    scores: Iterable[Score | None], exercises: Iterable[CourseExercise]
+    scores: Iterable[Score | StudentGrade | None], exercises: Iterable[CourseExercise | OwnExercise]
 ) -> tuple[tuple[float | None, ...], float]:
     """Return a student's points out of the maximums of the course's versions, and their sum."""
     points = tuple(
         scale_points(score.points, score.points_max, exercise.points_max) if score else None
         for score, exercise in zip(scores, exercises, strict=True)
     )
-    return points, round(sum(filter(None, points)), 6)
+    return points, add_up(points)
 
 
 def _list_cells(student: Student, layout: Iterable[str]) -> list[Cell]:

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
+from statistics import fmean
+from typing import TypeVar
 
 from msgspec.structs import replace
 
-from cluster.api.exercises import AttemptSummary, Effect, Rules, Score, StudentGrade
+from cluster.api.exercises import Attempt, AttemptSummary, Effect, Rules, Score, StudentGrade
+
+SummaryT = TypeVar("SummaryT", bound=AttemptSummary)
 
 _DECIMALS = 2
 """Decimal places that learning platforms show."""
@@ -64,6 +68,16 @@ def list_in_doubt(attempts: Sequence[AttemptSummary], rules: Rules) -> list[Atte
     return [each for each, perfect in at_best if _compute_share(perfect, rules) > share]
 
 
+def list_decisive(attempts: Sequence[AttemptSummary], rules: Rules, numbers: Collection[int]) -> list[int]:
+    """Return those of some attempts' numbers that could change the grade if the attempts got other points."""
+    if (counted := _select_counted(attempts, rules)) is None:
+        return list(numbers)
+    if rules.counts == "last":
+        return [each for each in numbers if each >= counted.number]
+    is_unbeatable = counted.number not in numbers and _compute_share(counted, rules) >= 1
+    return [] if is_unbeatable else list(numbers)
+
+
 def is_corrected(attempt: AttemptSummary, attempts: Sequence[AttemptSummary], rules: Rules) -> bool:
     """Whether a later submission replaces one with a forbidden use. Late work replaces no punctual work.
 
@@ -80,6 +94,22 @@ def is_corrected(attempt: AttemptSummary, attempts: Sequence[AttemptSummary], ru
 def scale_points(points: float, old_maximum: float | None, maximum: float) -> float:
     """Return points out of another maximum, as a learning platform scales them."""
     return round(points * maximum / old_maximum, _DECIMALS) if old_maximum else points
+
+
+def add_up(points: Iterable[float | None]) -> float:
+    """Return a sum that shows no binary fractions."""
+    return round(sum(filter(None, points)), 6)
+
+
+def compute_mean(points: Iterable[float | None]) -> float | None:
+    """Return the mean of the points that exist; None if there are none."""
+    given = [each for each in points if each is not None]
+    return round(fmean(given), _DECIMALS) if given else None
+
+
+def measure_change(before: StudentGrade, after: StudentGrade) -> float:
+    """Return the points that a student gains, out of the new maximum."""
+    return round(after.points - scale_points(before.points, before.points_max, after.points_max), _DECIMALS)
 
 
 def compare_grades(before: Score | StudentGrade | None, after: Score | StudentGrade | None) -> Effect:
@@ -100,6 +130,18 @@ def compare_grades(before: Score | StudentGrade | None, after: Score | StudentGr
 def is_late(attempt: AttemptSummary, rules: Rules) -> bool:
     """Whether an attempt was submitted after the deadline."""
     return rules.deadline is not None and attempt.created > rules.deadline
+
+
+def show_penalty(attempt: SummaryT, rules: Rules) -> SummaryT:
+    """Return a late attempt with what remains of its points and marks, as far as it shows any."""
+    if not (attempt.late and rules.late_penalty):
+        return attempt
+    if attempt.points is not None:
+        attempt = replace(attempt, after_penalty=_deduct_penalty(attempt.points, rules))
+    if isinstance(attempt, Attempt) and attempt.marks:
+        marks = {name: _deduct_penalty(points, rules) for name, points in attempt.marks.points.items()}
+        return replace(attempt, marks_after_penalty=marks)
+    return attempt
 
 
 def find_submission_time(attempts: Sequence[AttemptSummary], rules: Rules) -> datetime | None:
@@ -128,11 +170,15 @@ def _compute_share(attempt: AttemptSummary, rules: Rules) -> float:
     return grade.points / (grade.points_max or 1)
 
 
+def _deduct_penalty(points: float, rules: Rules) -> float:
+    return min(round(points * (100 - rules.late_penalty) / 100, _DECIMALS), points)
+
+
 def _score(attempt: AttemptSummary, rules: Rules) -> StudentGrade:
     points = max(attempt.points or 0.0, attempt.kept or 0.0, 0.0)
     penalty = 0.0
     if rules.late_penalty and is_late(attempt, rules):
-        reduced = min(round(points * (100 - rules.late_penalty) / 100, _DECIMALS), points)
+        reduced = _deduct_penalty(points, rules)
         penalty = round(points - reduced, _DECIMALS)
         points = reduced
     is_kept = attempt.kept is not None

@@ -41,6 +41,9 @@ def test_table_scales_older_grades_and_keeps_names_as_text(teacher, links):
     teacher.exercises.publish("week1", attrs.evolve(teacher.version, points_max=10))
     teacher.command("courses", "add", "winter", "twice")
     teacher.command("exercises", "change", "twice", "--student", "ida", "--points", "0.5")
+    teacher.command("courses", "grades", "winter", "--output", "term.csv", "--decimal", "point", status=78)
+    assert read_rows("term.csv")[1][3:] == ["to regrade", "0.5", ""]
+    teacher.command("exercises", "regrade", "week1", "--keep-old")
     teacher.command("courses", "grades", "winter", "--output", "term.csv", "--decimal", "point")
     assert read_rows("term.csv") == [
         ["ID", "Name", "Course", "week1 (10)", "twice (2)", "Total"],

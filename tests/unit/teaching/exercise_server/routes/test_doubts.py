@@ -152,6 +152,15 @@ def test_forbidden_use_is_free_and_in_doubt_until_it_is_corrected(world, monkeyp
     assert world.ask("GET")["outdated"] == 0
 
 
+def test_a_correction_replaces_a_forbidden_use_whose_regrade_is_already_prepared(world, monkeypatch):
+    hand_in_forbidden(world, monkeypatch, world.first, "v3=4")
+    world.publish()
+    world.work()
+    world.solve(world.first, "v3=2")
+    applied = world.ask("PATCH", "/regrade", {"version": 3})
+    assert (world.list_points()["s1"], applied["outdated"]) == (2, 0)
+
+
 def test_late_correction_leaves_the_punctual_submission_in_doubt(world, monkeypatch):
     rules = {"deadline": world.format_time(10), "late_until": world.format_time(1000), "late_penalty": 50}
     world.ask("PATCH", "", rules)

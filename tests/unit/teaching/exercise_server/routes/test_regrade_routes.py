@@ -138,7 +138,7 @@ def test_an_attempt_that_is_pending_with_the_old_version_is_regraded_too(world):
 
 
 @pytest.mark.exhaustive
-def test_a_new_version_or_a_deletion_discards_the_regrade(world, students):
+def test_a_new_version_or_a_deletion_discards_the_results(world, students):
     world.ask("POST", "/regrade")
     world.work(programs=3)
     assert world.ask("DELETE", "/regrade")["state"] == "none"
@@ -146,7 +146,7 @@ def test_a_new_version_or_a_deletion_discards_the_regrade(world, students):
     world.publish()
     world.work()
     assert world.call("PATCH", f"{world.path}/regrade", "ann", {"version": 3})[0] == 409
-    assert world.ask("PATCH", "/regrade", {"version": 4})["state"] == "none"
+    assert {each["after"]["points"] for each in world.ask("GET", "/regrade")["students"]} == {0}
     assert world.read_platform() == {"right": 3, "wrong": 4}
 
 

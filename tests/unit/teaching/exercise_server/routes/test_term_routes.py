@@ -148,12 +148,11 @@ def preview_archiving(course):
 def test_dry_run_of_archiving_lists_a_regrade_and_keeps_it(world, winter):
     assert preview_archiving(winter) == []
     world.publish()
-    assert preview_archiving(winter) == [
-        "twice: archiving keeps the points that older tests gave to 1 attempt"
-    ]
-    world.ask("POST", "/regrade")
     world.work()
-    assert preview_archiving(winter) == ["twice: archiving discards the unconfirmed regrade of 1 student (a)"]
+    assert preview_archiving(winter) == [
+        "twice: archiving discards the unconfirmed regrade of 1 student (a)",
+        "twice: archiving keeps the points that older tests gave to 1 attempt",
+    ]
     assert not winter.read_table()["course"]["archived"]
     assert world.ask("GET", "/regrade")["state"] == "ready"
 

@@ -35,6 +35,7 @@ def test_terms_table_has_the_points_of_its_export():
     world.publish(3)
     world.solve(course.credentials[0], "v3=1")
     world.publish(5)
+    world.ask("PATCH", "/regrade", {"version": world.version, "keep_old": True})
     table = course.read_table()
     assert table["export"][:2] == [
         ["ID", "Name", "Course", "twice (5)", "Total"],

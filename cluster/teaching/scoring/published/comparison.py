@@ -1,0 +1,19 @@
+"""Decides whether the results of one version of an exercise stand for another, so that no regrade is due."""
+
+from __future__ import annotations
+
+import attrs
+
+from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.published.version import Version
+
+
+def have_same_tests(one: Version, other: Version) -> bool:
+    """Whether two versions differ only in what can't change the points of an attempt's tests."""
+    return one.points_max == other.points_max and _strip(one.rubric) == _strip(other.rubric)
+
+
+def _strip(rubric: Rubric) -> Rubric:
+    """Parts that a person marks affect the tests only through `out_of`, and so through `points_max`."""
+    assignment = rubric.assignment.with_settings(title="", name="", manual={}, sealed=False, keep_files=False)
+    return attrs.evolve(rubric, assignment=attrs.evolve(assignment, title=""), may_omit_visible_job=False)
