@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import signal
+import time
 from pathlib import Path
 
 import click
@@ -11,7 +13,9 @@ from cluster import client
 from cluster.cli.cluster_search import advise_of_parent
 from cluster.cli.options import complete_node, directory_option, resolve_node
 from cluster.cli.step_line import StepLine
-from cluster.errors import ConfigError
+from cluster.core.shared.private_text import PRIVATE
+from cluster.errors import ClusterError, ConfigError
+from cluster.host_resources import BACKUPS
 from cluster.local.cluster import LocalCluster
 from cluster.local.started import wait_until_started
 from cluster.local.update_check import require_adjacent_release
@@ -22,7 +26,8 @@ from cluster.local.update_check import require_adjacent_release
 def down(directory: Path) -> None:
     """Stop the cluster on this host.
 
-    The gateways complete their requests first. A node that takes too long is killed.
+    The gateways complete their requests first. A node that takes too long is killed. If exercises or
+    courses have changed since the last automatic backup, the command adds a backup.
     """
     cluster = LocalCluster(directory)
     if not cluster.exists:
@@ -36,7 +41,26 @@ def down(directory: Path) -> None:
     killed = cluster.down()
     if killed:
         click.echo(f"killed {nodes_of(cluster, killed)}, which did not stop in time")
+    _back_up(cluster)
     click.echo("all nodes are stopped")
+
+
+def _back_up(cluster: LocalCluster) -> None:
+    """A failure is only a warning, because the store is intact, and `make down up` must go on."""
+    from cluster.config import load
+    from cluster.node.daily_backups import DailyBackups  # imports the job store
+
+    def warn(text: str) -> None:
+        click.echo(f"warning: {text.replace(PRIVATE, ' ')}", err=True)
+
+    directory = cluster.list_variables().get(BACKUPS) or os.environ.get(BACKUPS)
+    for node in cluster.layout.gateway_ids():
+        file = cluster.config_file(node)
+        try:
+            if backup := DailyBackups(load(file), file, time.time, warn).back_up_new_work(directory):
+                click.echo(f"backed up the new work to {backup}")
+        except (OSError, ClusterError) as error:
+            warn(f"the newest work may have no backup: {error}. Correct that, and repeat this command")
 
 
 @click.command()

@@ -544,7 +544,7 @@ class LocalCluster:
                     node_files.share_owner_token(self.directory, self.config_file(node))
             # Each start begins a new output file, so that `up` can show the last line of a node that ended.
             self.output_file(node).unlink(missing_ok=True)
-        variables = self._list_variables()
+        variables = self.list_variables()
         if len(missing) > 1 and self.layout.network is None:
             with forked([self.config_file(node) for node in missing], variables) as processes:
                 for node, process in zip(missing, processes, strict=True):
@@ -562,7 +562,7 @@ class LocalCluster:
                 raise StorageError(f"can't write {self.directory}: {error.strerror}") from error
         return missing
 
-    def _list_variables(self) -> dict[str, str]:
+    def list_variables(self) -> dict[str, str]:
         """Return the nodes' variables. The backups of `up` must outlast the deletion of its directory."""
         if not self.layout.shares_cpus:  # a benchmark or a drill
             return {}

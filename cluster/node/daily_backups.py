@@ -1,4 +1,4 @@
-"""A gateway's own backups, once it has an exercise: daily, and before another release opens its store."""
+"""A gateway's own backups, once it has an exercise: daily, before an update, and after `down`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from cluster.gateway.store import rotation
 from cluster.gateway.store.backup import open_read_only
 from cluster.gateway.store.postgres_config import create_connection
 from cluster.gateway.store.sqlite import FILE
-from cluster.gateway.store.state_files import BACKUP_RECORD, BackupRecord, read_backup_record
+from cluster.gateway.store.state_files import BACKUP_RECORD, BackupRecord, has_new_work, read_backup_record
 from cluster.host_resources import BACKUPS
 from cluster.net.disk.atomic_write import read_secret, replace_file
 from cluster.version import LEVEL, __version__
@@ -48,6 +48,11 @@ class DailyBackups:
         self._warn = warn
         self._state = Path(config.state_directory)
         self._stopped = Event()
+        self._directory = self._locate(os.environ.get(BACKUPS))
+
+    def _locate(self, default: str | None) -> Path:
+        base = self._config.gateway.backup_directory or default or self._state / "backups"
+        return Path(base, f"gateway-{self._config.node}").absolute()
 
     def start(self) -> None:
         """Block for the backup before an update. Call this before the store is opened, and so migrated."""
@@ -89,22 +94,46 @@ class DailyBackups:
             return RETRY_S
         return POLL_S
 
-    def _back_up(self, now: float) -> None:
+    def back_up_new_work(self, default_directory: str | None) -> Path | None:
+        """Back up a stopped gateway's store, unless the last backup has all its work; return the new file.
+
+        Backups without new work would only displace older ones. A PostgreSQL store is not compared.
+
+        Args:
+            default_directory: the gateway's `JAVACLUSTER_BACKUPS`, for a gateway that has made no backup yet.
+
+        Raises:
+            OSError, StorageError: the backup has failed.
+        """
         settings = self._config.gateway
-        base = settings.backup_directory or os.environ.get(BACKUPS) or self._state / "backups"
-        file = Path(
-            base, f"gateway-{self._config.node}", time.strftime("%Y%m%dT%H%M%SZ.sqlite", time.gmtime(now))
-        )
-        rotate = [sys.executable, "-I", rotation.__file__, str(file), str(settings.backups_kept)]
+        record = read_backup_record(self._state)
+        if default_directory == "off" or not settings.backups_kept or not (record or self._has_exercise()):
+            return None
+        # This command may have other environment variables than the gateway had.
+        recorded = str(Path(record.directory).parent) if record and record.directory else None
+        self._directory = self._locate(recorded or default_directory)
+        earlier = rotation.list_backups(self._directory) if self._directory.is_dir() else []
+        if earlier and not settings.jobs_store_file and not has_new_work(self._state, earlier[0]):
+            return None
+        now = self._utc()
+        file = self._back_up(now)
+        self._write_record(now, now + INTERVAL_S + GRACE_S)
+        return file
+
+    def _back_up(self, now: float) -> Path:
+        file = self._directory / time.strftime("%Y%m%dT%H%M%SZ.sqlite", time.gmtime(now))
+        rotate = [sys.executable, "-I", rotation.__file__, str(file), str(self._config.gateway.backups_kept)]
         write = [sys.executable, "-m", "cluster.cli", "backup", "--config", str(self._file), "--force"]
         ran = subprocess.run([*rotate, *write], capture_output=True, errors="replace", check=False)
         if ran.returncode:
             raise StorageError(ran.stderr.strip())
         if ran.stderr:
             self._warn(f"the backup has a warning:{PRIVATE}{ran.stderr.strip()}")
+        return file
 
     def _write_record(self, completed: float | None, due: float) -> None:
-        replace_file(self._state / BACKUP_RECORD, msgspec.json.encode(BackupRecord(completed, due, RELEASE)))
+        record = BackupRecord(completed, due, RELEASE, str(self._directory))
+        replace_file(self._state / BACKUP_RECORD, msgspec.json.encode(record))
 
     def _has_exercise(self) -> bool:
         """A store that can't be read has none. The gateway reports that fault."""

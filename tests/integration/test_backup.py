@@ -5,13 +5,15 @@ import json
 import os
 import re
 import subprocess
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
 
 from cluster.client import Client, Rejected, Uploaded
 from cluster.client.exercises import Link, StudentClient
+from cluster.gateway.store.backup import open_read_only
+from cluster.gateway.store.tables import count_contents
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support import postgres
 from tests.support.exercise_world import build_version
@@ -151,3 +153,8 @@ def test_an_automatic_backup_of_up_has_the_grade_and_lowers_none_on_the_platform
         eventually(lambda: "100 of 100" in teacher.students(exercise)[0].undelivered, "the teacher is told")
         assert teacher.students(exercise)[0].grade.points == 1
         assert platform.grades(exercise) == {"u1": 2}
+
+        assert student.wait(student.submit({"Main.java": TWICE % 9999})).points == 2
+        assert cluster.command("down").code == 0
+        with closing(open_read_only(list_backups()[-1])) as backup:
+            assert count_contents(backup).attempts == 2

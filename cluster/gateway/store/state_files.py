@@ -3,25 +3,36 @@
 from __future__ import annotations
 
 import sqlite3
+from collections.abc import Iterable
 from contextlib import closing
+from itertools import zip_longest
 from pathlib import Path
 
 import msgspec
 
 from cluster.gateway.store.backup import open_read_only
 from cluster.gateway.store.sqlite import FILE
-from cluster.gateway.store.tables import has_data, read_tables
+from cluster.gateway.store.tables import has_data, quote, read_tables
 
 BACKUP_RECORD = "scheduled-backup.json"
 """The file that each scheduled backup writes (`roles/backup`, `cluster.node.daily_backups`)."""
 
+_TRANSIENT = frozenset(
+    {"jobs", "orders", "endings", "notes", "calls", "files", "contents", "named", "progress", "lti_nonces"}
+)
+"""The tables of jobs, uploads and launches, whose rows expire, or change with each start of the gateway."""
+
 
 class BackupRecord(msgspec.Struct, frozen=True):
-    """When the last scheduled backup was completed, if ever, and when the next is due, in Unix time."""
+    """When the last scheduled backup was completed, if ever, and when the next is due, in Unix time.
+
+    `directory` has the gateway's own backups. `down` and `scripts/stop-nodes` add theirs there.
+    """
 
     completed: float | None
     due: float
     release: str = ""
+    directory: str = ""
 
 
 def read_backup_record(state: Path) -> BackupRecord | None:
@@ -32,6 +43,22 @@ def read_backup_record(state: Path) -> BackupRecord | None:
         return None
     except (OSError, msgspec.DecodeError):
         return BackupRecord(None, 0.0)
+
+
+def has_new_work(state: Path, backup: Path) -> bool:
+    """Return whether a SQLite store's exercises or courses differ from a backup's, or can't be compared."""
+    try:
+        with closing(open_read_only(state / FILE)) as store, closing(open_read_only(backup)) as copy:
+            saved = read_tables(copy.execute)
+            for table in read_tables(store.execute).keys() - _TRANSIENT:
+                query = f"SELECT * FROM {quote(table)}"  # noqa: S608 (quoted)
+                # A backup omits some empty tables.
+                rows: Iterable[object] = copy.execute(query) if table in saved else ()
+                if any(new != old for new, old in zip_longest(store.execute(query), rows)):
+                    return True
+    except (OSError, sqlite3.Error):
+        return True
+    return False
 
 
 def has_file_with_data(state: Path) -> bool:

@@ -63,6 +63,27 @@ def test_a_backup_follows_a_day_after_the_last_and_displaces_the_oldest(tmp_path
     assert read_backup_record(gateway.state).due == gateway.now + INTERVAL_S + GRACE_S
 
 
+def test_a_stopped_gateway_gets_a_backup_only_if_it_has_new_work(tmp_path):
+    gateway = Gateway(tmp_path)
+    assert gateway.backups.back_up_new_work(str(tmp_path / "first")) is None
+    gateway.add_exercises()
+
+    def change(statement):
+        with closing(sqlite3.connect(gateway.state / FILE)) as database, database:
+            assert database.execute(statement).rowcount
+        gateway.now += 1
+
+    first = gateway.backups.back_up_new_work(str(tmp_path / "first"))
+    change("UPDATE progress SET life = life + 1")  # as a start does
+    assert gateway.backups.back_up_new_work(str(tmp_path / "second")) is None
+    change("UPDATE students SET name = 'Ann Lee'")
+    assert gateway.backups.back_up_new_work("off") is None
+    second = gateway.backups.back_up_new_work(str(tmp_path / "second"))
+    assert gateway.list_files() == [first, second]
+    assert first.parent == second.parent == tmp_path / "first/gateway-0"
+    assert read_backup_record(gateway.state).completed == gateway.now
+
+
 def test_only_the_first_start_of_a_release_waits_for_a_backup(tmp_path):
     gateway = Gateway(tmp_path).add_exercises()
     record = f'{{"completed": {gateway.now}, "due": 2e9, "release": "an earlier one"}}'

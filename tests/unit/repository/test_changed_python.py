@@ -1,5 +1,6 @@
 """`make` copes with an environment whose Python has changed or gone."""
 
+import os
 import shutil
 import signal
 import subprocess
@@ -9,6 +10,8 @@ import venv
 import msgspec
 import pytest
 
+from cluster.gateway.store.sqlite import FILE
+from cluster.gateway.store.state_files import BACKUP_RECORD, BackupRecord
 from cluster.local.cluster import Life
 from cluster.local.processes import Process
 from tests.support.repository import ROOT
@@ -82,3 +85,21 @@ def test_down_stops_only_the_recorded_process_without_python(checkout, node, oth
     remove_python(checkout)
     make(checkout, "down")
     assert node.poll() == status
+
+
+@pytest.mark.parametrize(("changed", "log", "count"), [(2, b"", 1), (0, b"", 0), (2, b"unapplied", 0)])
+def test_down_without_python_copies_a_closed_store_that_is_newer_than_its_backup(
+    checkout, changed, log, count
+):
+    state, backups = checkout / ".javacluster/node-0/state", checkout / "my backups"
+    state.mkdir(parents=True)
+    backups.mkdir()
+    (state / BACKUP_RECORD).write_bytes(msgspec.json.encode(BackupRecord(1, 2, directory=str(backups))))
+    (state / FILE).write_bytes(b"work")
+    (state / f"{FILE}-wal").write_bytes(log)
+    os.utime(state / BACKUP_RECORD, (1, 1))
+    os.utime(state / FILE, (changed, changed))
+    remove_python(checkout)
+    make(checkout, "down")
+    copies = [(file.read_bytes(), file.stat().st_mode & 0o777) for file in backups.iterdir()]
+    assert copies == [(b"work", 0o600)] * count
