@@ -25,6 +25,9 @@ ROLES = {"gateways": "gateway", "peers": "peer", "workers": "worker"}
 GROUPS = (*ROLES, "retired", "monitoring", "jobs_database")
 SIMILARITY = 0.82
 """Makes `monitor` a misspelling of `monitoring`, but `required` none of `retired`."""
+FILLERS = {"javacluster", "cluster", "job", "jobs", "host", "hosts", "node", "nodes", "server", "servers"}
+"""Words that add nothing to a group's name: `retired_hosts` is `retired`."""
+DATABASE_HOSTS_MIN = 3
 PORTS = {
     "gateway": {"udp": 8000, "tcp": 0, "http": 8888},
     "peer": {"udp": 8010, "tcp": 8012, "http": 8013},
@@ -71,13 +74,29 @@ def _inherit(host: Mapping[str, Any], *prefixes: str) -> dict[str, Any]:
     return inherited
 
 
+def _guess_meant(groups: Groups, group: str) -> list[str]:
+    """Return the one of `GROUPS` that a group seems to stand for, if any.
+
+    An inventory may have groups of its own, such as another program's `database`. So a name that is not close
+    to ours counts only if the group has nothing but this cluster's hosts.
+    """
+    if close := get_close_matches(group.lower(), GROUPS, 1, SIMILARITY):
+        return close
+    if not {*groups[group]} <= {*_list_hosts(groups)}:
+        return []
+    words = [word for word in re.split("[_-]", group.lower()) if word not in FILLERS]
+    if words == ["retired"]:
+        return ["retired"]
+    could_replicate = len(groups[group]) >= DATABASE_HOSTS_MIN and not groups.get("jobs_database")
+    return ["jobs_database"] if words in (["database"], ["databases"]) and could_replicate else []
+
+
 def _list_misspelt(groups: Groups) -> list[str]:
-    """An inventory may have groups of its own, so only a name close to one of `GROUPS` is suspect."""
     return [
         f"The group `{group}` has no effect: if you mean `{meant}`, rename it, "
         "and otherwise give it a less similar name"
         for group, members in groups.items()
-        for meant in get_close_matches(group.lower(), GROUPS, 1, SIMILARITY)
+        for meant in _guess_meant(groups, group)
         if not {*members} <= {*groups.get(meant, ())}
     ]
 

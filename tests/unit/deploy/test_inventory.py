@@ -150,6 +150,8 @@ def test_anonymous_gateway_gets_no_tokens(filters):
         ({"gateways": "g", "peers": "p", "workers": "", "Worker": "w"}, "if you mean `workers`"),
         ({"gateways": "g", "peers": "p", "jobs-database": "p"}, "if you mean `jobs_database`"),
         ({"gateways": "g", "peers": "p", "monitor": "g"}, "if you mean `monitoring`"),
+        ({"gateways": "g", "peers": "p q", "retired_hosts": "q"}, "if you mean `retired`"),
+        ({"gateways": "g", "peers": "p q", "database": "g p q"}, "if you mean `jobs_database`"),
     ],
 )
 def test_groups_that_make_no_cluster_are_refused(filters, listed, problem):
@@ -157,8 +159,16 @@ def test_groups_that_make_no_cluster_are_refused(filters, listed, problem):
     assert problem in " ".join(filters.check_groups(groups, hosts, installs=True))
 
 
-def test_inventorys_own_groups_are_accepted(filters):
-    own = {"peers_a": "p", "required": "g", "monitored": "g p", "database": "d", "worker": ""}
+@pytest.mark.parametrize(
+    "own",
+    [
+        {"peers_a": "p", "required": "g", "monitored": "g p", "database": "d", "worker": ""},
+        {"retired_hosts": "old", "not_retired": "p", "database": "d p q", "wiki_database": "g p q"},
+        {"retired_hosts": "q", "retired": "q", "database": "g p q", "jobs_database": "g p q"},
+        {"database": "p"},
+    ],
+)
+def test_inventorys_own_groups_are_accepted(filters, own):
     groups, hosts = make_inventory(gateways="g", peers="p q", **own)
     assert filters.check_groups(groups, hosts, installs=True) == []
 
