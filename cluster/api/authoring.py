@@ -308,11 +308,14 @@ class ClassListAsked(Asked, frozen=True):
         data: the bytes of a CSV file or a spreadsheet, or of rows that were copied from one.
         id_column: the heading or the position of the column that identifies the students.
         answers: yes or no, by the `key` of each question.
+        name_columns: the columns that together are a student's name, such as those of the first and the last
+            name; null to find them by their headings.
     """
 
     data: bytes
     id_column: Text = ""
     answers: Annotated[dict[str, bool], Meta(max_length=STUDENTS_MAX)] = msgspec.field(default_factory=dict)
+    name_columns: Annotated[tuple[Text, ...], Meta(max_length=10)] | None = None
 
 
 class Question(msgspec.Struct, frozen=True):
@@ -331,10 +334,13 @@ class ClassListPlan(msgspec.Struct, frozen=True):
     """The changes that a class list would make to a course. To apply them, send them as `Enrolments`.
 
     Attributes:
-        columns: the possible values of `id_column`.
+        columns: the possible values of `id_column` and `name_columns`.
         students: without those of `questions`, and those who stay dropped.
         added: the number of new students.
         errors: why this `id_column` gives no students.
+        name_columns: the columns that the names were read from.
+        sheet: the sheet of a spreadsheet that was read; empty for a CSV file.
+        other_sheets: the spreadsheet's other visible sheets.
     """
 
     columns: tuple[str, ...]
@@ -344,3 +350,6 @@ class ClassListPlan(msgspec.Struct, frozen=True):
     questions: tuple[Question, ...] = ()
     warnings: tuple[str, ...] = ()
     errors: tuple[str, ...] = ()
+    name_columns: tuple[str, ...] = ()
+    sheet: str = ""
+    other_sheets: tuple[str, ...] = ()

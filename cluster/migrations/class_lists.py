@@ -9,8 +9,9 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from cluster.api.exercises import TEXT_MAX
 from cluster.teaching.class_grading.students.class_list import ClassList
-from cluster.teaching.class_grading.students.table import Row, clean_cell
+from cluster.teaching.class_grading.students.table import Row
 from cluster.teaching.class_grading.students.worksheet import find_columns
 
 _ID_HEADING = re.compile(r"\b(id|number|login|user ?name|e-?mail)\b|matrikel", re.IGNORECASE)
@@ -26,13 +27,19 @@ class EarlierColumns(NamedTuple):
 
     def read_id(self, row: Row) -> str:
         """Return the ID that was stored; empty if the list was refused."""
-        identifier = "" if self.id_column is None else clean_cell(row[self.id_column])
+        identifier = "" if self.id_column is None else _clean_cell(row[self.id_column])
         number = re.search(r"\d+\Z", identifier)
         return f"{self.platform}:{number[0]}" if self.platform and number else identifier
 
     def read_name(self, row: Row) -> str:
         """Return the name that was stored."""
-        return clean_cell(" ".join(row[at] for at in self.name_columns))
+        return _clean_cell(" ".join(row[at] for at in self.name_columns))
+
+
+def _clean_cell(text: str) -> str:
+    """Releases up to 0.11.0 stored a space for each invisible character, even for a soft hyphen."""
+    visible = text if text.isprintable() else "".join(each if each.isprintable() else " " for each in text)
+    return " ".join(visible.split())[:TEXT_MAX]
 
 
 def find_earlier_columns(listed: ClassList) -> EarlierColumns:

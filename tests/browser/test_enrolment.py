@@ -7,6 +7,7 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.authors import AuthorPage
 from tests.browser.students import Class
+from tests.support.spreadsheets import SAVED
 
 
 @pytest.fixture
@@ -58,6 +59,39 @@ def test_enrolling_a_student_with_a_used_id_gives_no_link_without_a_confirmation
     page.click("Enrol")
     page.wait_for("dialog h2", "Bo Kim (kim) is enrolled")
     assert list_students(group)["bo"] == before["bo"]
+
+
+def test_the_preview_names_the_sheet_and_takes_the_chosen_columns(browser, cluster, group):
+    page = open_course(browser, cluster, group)
+    page.click("Add students")
+    page.get("#field-file").send_keys(str(SAVED[0]))
+    page.click("Continue")
+    page.wait_for("#sheet", "2027")
+    page.wait_for("dialog legend", "Bo Kim had the ID bo, and now has 007")
+
+    page.get("#field-list").send_keys("Roe,Dan,droe\nPoe,Eva,epoe")
+    page.click("Continue")
+    page.choose("#field-column", "Column 3")
+    page.choose("#field-names", "Column 2")
+    page.choose("#field-last-names", "Column 1")
+    page.click("Continue")
+    page.wait_for("#preview", "Dan Roe (droe)")
+    assert (page.all("#sheet"), page.violations()) == ([], [])
+    page.click("Continue")
+    page.wait_for("dialog h2", "Links of")
+    assert list_students(group)["epoe"].name == "Eva Poe"
+
+
+@pytest.mark.lengthy
+def test_the_middle_names_of_a_list_can_be_left_out(browser, cluster, group):
+    page = open_course(browser, cluster, group)
+    page.click("Add students")
+    page.get("#field-list").send_keys("Login,Last name,First name,Middle name\ndroe,Roe,Dan,Lee")
+    page.click("Continue")
+    page.wait_for("#preview", "Dan Lee Roe (droe)")
+    page.choose("#field-middle-names", "None")
+    page.click("Continue")
+    page.wait_for("#preview", "Dan Roe (droe)")
 
 
 @pytest.mark.lengthy

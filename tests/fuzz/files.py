@@ -12,6 +12,7 @@ import yaml
 
 from cluster.api.exercises import Enrolments
 from cluster.api.exercises import Student as Enrolled
+from cluster.archives.spreadsheet import find_open_sheet
 from cluster.config import parse, tokens
 from cluster.core.record import Record
 from cluster.errors import ConfigError, StorageError
@@ -27,6 +28,8 @@ from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.wire.keyring import KEYS_MAX, Keyring
 from tests.fuzz.target import Target, require
+from tests.support.spreadsheets import SAVED, XLSX_LINKS
+from tests.support.zips import zip_bytes
 
 CONFIG: dict[str, Any] = {
     "cluster": "demo",
@@ -187,6 +190,21 @@ def _seeds_class_list() -> Iterator[bytes]:
     yield b'Course,CS1\nNumber,First,Last,Login\n1,Ann,"Lee",ann\n2,Ann,Lee,ANN\n3,Bo,"Kim\n4,Cy,Roe,\n'
 
 
+def open_sheet(data: bytes) -> None:
+    """A spreadsheet, or the XML with its saved view, since a damaged zip file would hide that."""
+    names = ["Notes", "2026", "2027"]
+    ods = zip_bytes({"content.xml": b"", "settings.xml": data})
+    xlsx = zip_bytes({"_rels/.rels": XLSX_LINKS, "xl/workbook.xml": data})
+    for file in (data, ods, xlsx):
+        require(find_open_sheet(file, names) in {*names, None}, "the open sheet is one of the sheets")
+
+
+def _seeds_open_sheet() -> Iterator[bytes]:
+    yield from (file.read_bytes() for file in SAVED)
+    yield b'<workbook><bookViews><workbookView activeTab="2"/></bookViews></workbook>'
+    yield b'<settings><config-item name="ActiveTable">2027</config-item></settings>'
+
+
 _STORE = RecordStore(Path("nowhere"))
 
 
@@ -234,6 +252,7 @@ TARGETS = (
     _target("tokens", token_file, _seeds_tokens),
     _target("keys", keys, _seeds_keys),
     _target("class_list", class_list, _seeds_class_list),
+    Target("open_sheet", "is one of the sheets, or unknown", open_sheet, _seeds_open_sheet, 16384),
     _target("record", record, _seeds_record),
     _target("record_inside", resealed, lambda: map(msgspec.json.encode, _records())),
 )

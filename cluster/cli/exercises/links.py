@@ -58,6 +58,14 @@ class Roster:
 link_options = combine(
     id_option,
     click.option(
+        "--name",
+        "name_labels",
+        multiple=True,
+        metavar="COLUMN",
+        help="Column of the class list that has the students' names, by its name or position. Repeat it for "
+        "first and last names.  [default: a column such as Name]",
+    ),
+    click.option(
         "--changed",
         type=click.Choice(["same", "different"]),
         help="Answer for each known ID with another name, and each known name with another ID: the `same` "
@@ -109,12 +117,18 @@ def links(target: Target, **options: Any) -> None:
 
 
 def give_links(
-    roster: Roster, class_list: Path, id_label: str, changed: str | None, output: Path | None
+    roster: Roster,
+    class_list: Path,
+    id_label: str,
+    name_labels: Sequence[str],
+    changed: str | None,
+    output: Path | None,
 ) -> None:
     """Add the students of a class list to a roster, and print or write their links."""
     remembered = roster.id_column
     known = roster.known
-    listed = read_class_list(class_list.read_bytes(), str(class_list), id_label, remembered)
+    data = class_list.read_bytes()
+    listed = read_class_list(data, str(class_list), id_label, remembered, name_labels or None)
     listed = adopt_id_column(listed, remembered, known)
     print_advice(
         [listed.describe_id(), *listed.warnings] if listed.id_column is not None else listed.warnings

@@ -6,9 +6,11 @@ import hashlib
 
 import attrs
 import msgspec
+from msgspec.structs import replace
 
 from cluster.api.authoring import ClassListPlan, Question
 from cluster.api.reader_messages import PlanClass
+from cluster.archives.spreadsheet import read_sheets
 from cluster.errors import ConfigError
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
@@ -26,13 +28,23 @@ def plan_class(task: PlanClass) -> ClassListPlan:
     """
     asked = task.asked
     known = {each.id: each for each in task.known}
-    listed = read_class_list(asked.data, _NAME, asked.id_column, task.id_column)
+    # The seal forbids a child process, and the reader needs none: it has limits of its own, and may die.
+    listed = read_class_list(
+        asked.data, _NAME, asked.id_column, task.id_column, asked.name_columns, read_sheets
+    )
     listed = adopt_id_column(listed, task.id_column, known)
-    listed = attrs.evolve(listed, id_option="")
+    listed = attrs.evolve(listed, is_on_page=True)
     columns = tuple(map(listed.label_column, range(len(listed.header))))
+    layout = ClassListPlan(
+        columns,
+        "" if listed.id_column is None else columns[listed.id_column],
+        warnings=listed.warnings,
+        name_columns=tuple(columns[at] for at in listed.name_columns),
+        sheet=listed.sheet,
+        other_sheets=listed.other_sheets,
+    )
     if listed.id_column is None:
-        return ClassListPlan(columns, "", warnings=listed.warnings, errors=(_NO_ID,))
-    id_column = columns[listed.id_column]
+        return replace(layout, errors=(_NO_ID,))
     questions = []
 
     def ask(change: Change) -> bool | None:
@@ -45,7 +57,7 @@ def plan_class(task: PlanClass) -> ClassListPlan:
     try:
         plan = plan_enrolments(listed, known, ask, task.dropped, task.id_column)
     except ConfigError as error:
-        return ClassListPlan(columns, id_column, warnings=listed.warnings, errors=error.problems)
+        return replace(layout, errors=error.problems)
     warnings = (*listed.warnings, *plan.warnings)
     students = tuple(each for at, each in enumerate(plan.enrolments) if at not in plan.withheld)
-    return ClassListPlan(columns, id_column, students, plan.added, tuple(questions), warnings)
+    return replace(layout, students=students, added=plan.added, questions=tuple(questions), warnings=warnings)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
+from contextlib import suppress
 
 import attrs
 
+from cluster.archives.spreadsheet import SIGNATURES, Sheet, read_sheets_in_child
 from cluster.errors import ConfigError
+from cluster.formatting import abbreviate
 from cluster.teaching.class_grading.students.headings import (
     find_name_columns,
     is_id_heading,
@@ -27,6 +30,9 @@ _NUMBER = re.compile(r"\d+\Z")
 _COMMON_ID = re.compile(r"\b(?:id|number|login|user ?name|e-?mail)\b|matrikel", re.IGNORECASE)
 """Headings that are preferred to others of equal quality, so that a list keeps its stored IDs."""
 
+SheetReader = Callable[[bytes, bool], Sequence[Sheet]]
+"""`read_sheets` or `read_sheets_in_child`."""
+
 
 @attrs.frozen
 class ClassList(Table):
@@ -39,7 +45,10 @@ class ClassList(Table):
         name_columns: the parts of a student's name.
         id_column: identifies the students.
         is_id_certain: the teacher or an exercise chose `id_column`, so no other column may stand in for it.
-        id_option: ends the advice to choose an ID column. It is empty on a page, which has a menu for that.
+        are_names_certain: the teacher chose `name_columns`.
+        sheet: the sheet of a spreadsheet that was read; empty for a CSV file.
+        other_sheets: the spreadsheet's other visible sheets.
+        is_on_page: advice names no option of a command, because the page has menus for the columns.
     """
 
     platform: str = ""
@@ -48,7 +57,14 @@ class ClassList(Table):
     name_columns: tuple[int, ...] = ()
     id_column: int | None = None
     is_id_certain: bool = False
-    id_option: str = " with --id COLUMN"
+    are_names_certain: bool = False
+    sheet: str = ""
+    other_sheets: tuple[str, ...] = ()
+    is_on_page: bool = False
+
+    def cite_option(self, option: str) -> str:
+        """Return the end of the advice to choose a column."""
+        return "" if self.is_on_page else f" with {option} COLUMN"
 
     def read_name(self, row: Row) -> str:
         """Return a student's name; empty if the list has none."""
@@ -87,33 +103,108 @@ class ClassList(Table):
         return f"{self.file}: the ID is the column `{self.label_column(self.id_column)}`{origin}{choice}"
 
 
-def read_class_list(data: bytes, name: str, id_label: str = "", remembered: str = "") -> ClassList:
+def read_class_list(
+    data: bytes,
+    name: str,
+    id_label: str = "",
+    remembered: str = "",
+    name_labels: Sequence[str] | None = None,
+    read_sheets: SheetReader = read_sheets_in_child,
+) -> ClassList:
     """Read a CSV file or a spreadsheet.
 
     Args:
         id_label: the heading or the position of the ID column; by default `rank_id_columns` decides.
         remembered: the ID column of the last list, which shows that a row has the headings.
+        name_labels: the columns that together are a student's name; by default their headings decide.
 
     Raises:
         ConfigError: it is not a class list, or has no such column.
     """
-    listed = _classify(table := read_table(data, name, (id_label, remembered)))
+    headings = (id_label, remembered, *(name_labels or ()))
+    if data.startswith(SIGNATURES):
+        listed = _read_workbook(data, name, headings, read_sheets)
+    else:
+        listed = _read_csv(data, name, headings)
+    if name_labels is not None:
+        columns = dict.fromkeys(_find_column(listed, label, "--name") for label in name_labels)
+        listed = attrs.evolve(listed, name_columns=tuple(columns), are_names_certain=True)
+    if id_label:
+        return listed.select_id(_find_column(listed, id_label, "--id"))
+    return attrs.evolve(listed, id_column=next(iter(rank_id_columns(listed)), None))
+
+
+def _read_workbook(data: bytes, name: str, headings: Collection[str], read_sheets: SheetReader) -> ClassList:
+    """Read the sheet that was open. If that is a cover, read the only other sheet that has IDs."""
+
+    def read(sheet: Sheet) -> ClassList:
+        title = clean_cell(sheet.name)
+        found = _read_csv(sheet.text.encode("utf-8-sig"), f"{name}, sheet `{title}`", headings)
+        others = tuple(clean_cell(each.name) for each in sheets if each.name != sheet.name)
+        return attrs.evolve(found, sheet=title, other_sheets=others)
+
+    if not (sheets := read_sheets(data, False)):
+        raise ConfigError(f"{name}: this spreadsheet is empty, damaged, too large or locked: save it as CSV")
+    try:
+        opened = read(sheets[0])
+    except ConfigError as error:
+        raise ConfigError(*error.problems, *advise_on_sheets([each.name for each in sheets[1:]])) from None
+    if not sheets[1:] or not _is_cover(opened):
+        return opened
+    candidates = []
+    for sheet in read_sheets(data, True)[1:]:
+        with suppress(ConfigError):
+            if rank_id_columns(listed := read(sheet)):
+                candidates.append(listed)
+        if candidates[1:]:
+            break
+    return candidates[0] if len(candidates) == 1 else opened
+
+
+def _is_cover(listed: ClassList) -> bool:
+    """Whether a sheet has no column that might be an ID, not even one with an unknown heading.
+
+    Otherwise last year's sheet could replace this year's, only because its headings are better known.
+    """
+    if listed.has_headings or rank_id_columns(listed):
+        return False
+    if sum(bool(cell.strip()) for row in listed.rows for cell in row) == 1:  # a title such as `CS101`
+        return True
+    columns = zip(*listed.rows, strict=True)
+    return not any(2 * sum(len(cell.split()) == 1 for cell in cells) > len(cells) for cells in columns)
+
+
+def advise_on_sheets(others: Sequence[str]) -> list[str]:
+    """Say how to choose one of a spreadsheet's other sheets, if it has any."""
+    if not others:
+        return []
+    names = abbreviate([f"`{clean_cell(each)}`" for each in others])
+    return [f"to use another sheet ({names}), save the spreadsheet while that sheet is open"]
+
+
+def _read_csv(data: bytes, name: str, headings: Collection[str]) -> ClassList:
+    listed = _classify(table := read_table(data, name, headings))
     if not table.has_headings and table.rows[1:]:  # Moodle's headings may be in any language
         titled = _classify(read_table(data, name, table.rows[0]))
         if columns := titled.worksheet:
             labels = {_NUMBER.sub("", row[columns.identifier].strip()) for row in table.rows[:2]}
             listed = titled if len(labels) > 1 else listed
-    if not id_label:
-        return attrs.evolve(listed, id_column=next(iter(rank_id_columns(listed)), None))
-    found = listed.find_columns(id_label)
+    return listed
+
+
+def _find_column(listed: ClassList, label: str, option: str) -> int:
+    found = listed.find_columns(label)
     if len(found) > 1:
         raise ConfigError(
-            f"{name}: several columns are called `{clean_cell(id_label)}`: pass the position, as in "
-            f"--id {found[0] + 1}"
+            f"{listed.file}: several columns are called `{clean_cell(label)}`: pass the position, as in "
+            f"{option} {found[0] + 1}"
         )
     if not found:
-        raise ConfigError(f"{name}: there is no column `{clean_cell(id_label)}`: {list_headings(listed)}")
-    return listed.select_id(found[0])
+        raise ConfigError(
+            f"{listed.file}: there is no column `{clean_cell(label)}`: {list_headings(listed)}",
+            *advise_on_sheets(listed.other_sheets),
+        )
+    return found[0]
 
 
 def list_headings(listed: ClassList) -> str:

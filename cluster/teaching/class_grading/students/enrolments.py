@@ -16,6 +16,7 @@ from cluster.migrations.class_lists import find_earlier_columns
 from cluster.teaching.class_grading.students.class_list import (
     POINTS_POSSIBLE,
     ClassList,
+    advise_on_sheets,
     has_row_numbers,
     is_reliable_id,
     list_headings,
@@ -37,6 +38,11 @@ Known = Mapping[str, Enrolled | CourseStudent]
 """The students of an exercise or a course who have personal links, by their IDs."""
 
 _PLATFORM_ID = re.compile(r"(moodle|canvas):(\d+)")
+_NUMBER_OR_ADDRESS = re.compile(r"[\d@]")
+_TOTAL = re.compile(
+    r"(?:grand |sub)?(?:totals?|totale|totaal|sum|summe|gesamt\w*|average|count|anzahl)(?:[:\s].*)?",
+    re.IGNORECASE,
+)
 
 
 @attrs.frozen
@@ -137,14 +143,18 @@ def plan_enrolments(
     if (column := listed.id_column) is None:
         raise ConfigError(
             f"{listed.file}: one column must identify the students: call it ID, Login or Email, or pass "
-            f"--id COLUMN; {list_headings(listed)}"
+            f"--id COLUMN; {list_headings(listed)}",
+            *advise_on_sheets(listed.other_sheets),
         )
+    _check_surplus(listed, column)
     others = tuple(at for at in rank_id_columns(listed) if at != column and is_reliable_id(listed, at))
-    entries, rows = _merge_rows(listed, _read_entries(listed, column, others), known)
+    totals = {at for at in _list_nameless_end(listed) if _TOTAL.fullmatch(listed.rows[at][column].strip())}
+    students = {at: each for at, each in _read_entries(listed, column, others).items() if at not in totals}
+    entries, rows = _merge_rows(listed, students, known)
     if not entries:
         raise ConfigError(
             f"{listed.file}: the column `{listed.label_column(column)}` is empty: "
-            f"choose another{listed.id_option}"
+            f"choose another{listed.cite_option('--id')}"
         )
     if len(entries) > STUDENTS_MAX:
         raise ConfigError(f"{listed.file} has {len(entries)} students: an exercise may have {STUDENTS_MAX}")
@@ -152,7 +162,7 @@ def plan_enrolments(
     if remembered and known and not listed.is_id_certain and not has_names:
         raise ConfigError(
             f"{listed.file} has neither the ID column `{remembered}` nor any of its IDs, so a known student "
-            f"could get a second link. If all are new, choose the ID column{listed.id_option}"
+            f"could get a second link. If all are new, choose the ID column{listed.cite_option('--id')}"
         )
     rejected: set[Entry] = set()
     held: set[Entry] = set()
@@ -174,7 +184,49 @@ def plan_enrolments(
         for at, entry in enumerate(entries)
     )
     added = len(entries) - len(withheld | matches.keys())
-    return Plan(enrolments, rows, added, withheld, tuple(_list_warnings(listed, column, rows)))
+    warnings = [*_list_warnings(listed, column, rows, totals)]
+    if not all(each.name for each in enrolments) and _may_have_unread_names(listed, column):
+        warnings.append(
+            f"{listed.file}: no column is known to have the students' names: choose one"
+            f"{listed.cite_option('--name')}, or two for first and last names"
+        )
+    return Plan(enrolments, rows, added, withheld, tuple(warnings))
+
+
+def _check_surplus(listed: ClassList, column: int) -> None:
+    """Refuse the rows in which a separator without quotes may have moved the ID, as in `Lee, Ann,1001`.
+
+    An ID is in its place if it is the first cell, or if it is a number or an address and the alternative is
+    not, as in `Ann Lee,1001,joined late`.
+    """
+    problems = []
+    for at, (line, row) in enumerate(zip(listed.lines, listed.rows, strict=True)):
+        if line in listed.surplus and 0 < column < listed.named_width:
+            alternatives = row[column + 1 : column + 1 + listed.surplus[line]]
+            if not _NUMBER_OR_ADDRESS.search(row[column]) or any(
+                map(_NUMBER_OR_ADDRESS.search, alternatives)
+            ):
+                problems.append(f"{listed.describe_row(at)} has too many cells, so its ID is uncertain")
+    if problems:
+        remedy = f"put each cell that contains {listed.separator!r} in quotes, or give each column a name"
+        raise ConfigError(*problems[:10], remedy)
+
+
+def _list_nameless_end(listed: ClassList) -> range:
+    """Return the rows below the last one with a name, unless they are most of the list."""
+    start = max((at for at, row in enumerate(listed.rows, 1) if listed.read_name(row)), default=0)
+    return range(start, len(listed.rows)) if 2 * start >= len(listed.rows) else range(0)
+
+
+def _may_have_unread_names(listed: ClassList, id_column: int) -> bool:
+    """Whether no column was taken for the names, although one has mostly words."""
+    if listed.name_columns or listed.are_names_certain:
+        return False
+    return any(
+        2 * sum(bool(cell.strip()) and not _NUMBER_OR_ADDRESS.search(cell) for cell in cells) > len(cells)
+        for at, cells in enumerate(zip(*listed.rows, strict=True))
+        if at != id_column
+    )
 
 
 def _merge_rows(
@@ -200,13 +252,17 @@ def _merge_rows(
                 f"the same ID {entry.id}"
             )
     if conflicts:
-        raise ConfigError(*conflicts[:10], f"correct the list, or choose another column{listed.id_option}")
+        remedy = f"correct the list, or choose another column{listed.cite_option('--id')}"
+        raise ConfigError(*conflicts[:10], remedy)
     return students, rows
 
 
 def _is_same_student(listed: ClassList, first: Entry, second: Entry, rows: tuple[int, int]) -> bool:
-    """Whether two rows with one ID agree in the name and the other IDs, or else in all cells."""
-    if first.name and second.name:
+    """Whether two rows with one ID agree in the name and the other IDs, or else in all cells.
+
+    A row with surplus cells may have only a part of the name in its column.
+    """
+    if first.name and second.name and not any(listed.lines[at] in listed.surplus for at in rows):
         others = zip(first.other_ids, second.other_ids, strict=True)
         return is_same_name(first.name, second.name) and all(fold_id(a) == fold_id(b) for a, b in others)
     cells = ([fold_id(cell.strip()) for cell in listed.rows[at]] for at in rows)
@@ -227,11 +283,15 @@ def _enrol_known(entry: Entry, student: Enrolled | CourseStudent, *, is_dropped:
     )
 
 
-def _list_warnings(listed: ClassList, column: int, rows: Mapping[int, int]) -> Iterator[str]:
+def _list_warnings(
+    listed: ClassList, column: int, rows: Mapping[int, int], totals: Container[int]
+) -> Iterator[str]:
     label = listed.label_column(column)
     notes = _find_notes(listed, column)
     for at, row in enumerate(listed.rows):
-        if at not in rows and not (
+        if at in totals:
+            yield f"{listed.describe_row(at)} is read as a row of totals, and gets no link"
+        elif at not in rows and not (
             listed.platform == "canvas" and listed.read_name(row) in {"", POINTS_POSSIBLE}
         ):
             yield f"{listed.describe_row(at)} has no `{label}`, and gets no link"
@@ -242,18 +302,22 @@ def _list_warnings(listed: ClassList, column: int, rows: Mapping[int, int]) -> I
     if column != listed.platform_column and has_row_numbers(listed, column):
         yield (
             f"{listed.file}: `{label}` seems to number the rows, which changes when a student joins: "
-            f"choose a column of logins or addresses{listed.id_option}"
+            f"choose a column of logins or addresses{listed.cite_option('--id')}"
         )
 
 
 def _find_notes(listed: ClassList, column: int) -> set[int]:
-    """Return the rows that have only an ID that is no address, unless most rows are like that."""
+    """Return the rows that have only an ID that is no address, unless most rows are like that.
+
+    The last rows also count if they have no name, and their ID is only a word.
+    """
     found = {
         at
         for at, row in enumerate(listed.rows)
         if "@" not in row[column] and not any(cell.strip() for cell in (*row[:column], *row[column + 1 :]))
     }
-    return found if 2 * len(found) < len(listed.rows) else set()
+    words = {at for at in _list_nameless_end(listed) if listed.rows[at][column].strip(" :").isalpha()}
+    return words | found if 2 * len(found) < len(listed.rows) else words
 
 
 def list_current_ids(listed: ClassList, known: Known) -> dict[str, str]:

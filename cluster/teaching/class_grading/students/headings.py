@@ -35,6 +35,7 @@ _POSSIBLE_ID = re.compile(
 _FULL_NAME = re.compile(
     "(?:full|display|sortable)name|nameof(?:the)?|vollstandigername|nomcomplet|nom(?:bre|e)completo"
     "|姓名|氏名|фио|(?:last|sur)(?:name)?first(?:name)?(?:middle)?|namevorname"
+    "|(?:schuler|teilnehmer)(?:in)?|studentin|studierender?|eleve|etudiante?|alumn[oa]|estudiante"
 )
 _NAME = re.compile("name|nom|naam|namn|navn|이름")
 """A full name, or the family name if there is a column of given names."""

@@ -1,19 +1,18 @@
-"""Reads a CSV file or a spreadsheet as people save it: finds its separator and its row of column names."""
+"""Reads a CSV file as people save it: finds its separator and its row of column names."""
 
 from __future__ import annotations
 
 import csv
 import io
 import re
-from collections.abc import Collection, Iterator, Sequence
-from itertools import islice
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from itertools import islice, pairwise
 from statistics import median_high
 from typing import NamedTuple
 
 import attrs
 
 from cluster.api.exercises import TEXT_MAX
-from cluster.archives.spreadsheet import SIGNATURES, convert_to_csv
 from cluster.errors import ConfigError
 from cluster.teaching.class_grading.students.headings import (
     count_known_headings,
@@ -49,6 +48,12 @@ _DIGITS = re.compile(r"\d+")
 _NAMELIKE = re.compile("sid|uin|dni|perm|last", re.IGNORECASE)
 """Known headings that may as well be a student's login or name."""
 
+_JOINERS = "\u200c\u200d\u180e"
+"""Invisible characters that are part of the spelling in Persian, Sinhala, Mongolian and other scripts."""
+
+_BREAK_HINTS = str.maketrans("", "", "\u00ad\u2060")
+"""The soft hyphen and the word joiner only say where a line may break."""
+
 
 @attrs.frozen
 class Table:
@@ -60,6 +65,8 @@ class Table:
         separator: empty if there is only one column.
         warnings: about the encoding, and about rows that are ignored or may be misread.
         has_headings: if the file has none, `header` is `Column 1`, `Column 2` and so on.
+        surplus: for the line of each row that has more cells than there are column names, how many more.
+        named_width: the number of columns without those that only such rows have.
     """
 
     file: str
@@ -69,6 +76,8 @@ class Table:
     separator: str
     warnings: tuple[str, ...]
     has_headings: bool = True
+    surplus: Mapping[int, int] = attrs.field(factory=dict)
+    named_width: int = 0
 
     def describe_row(self, at: int) -> str:
         """Return a row's place and beginning."""
@@ -87,7 +96,7 @@ class _Record(NamedTuple):
 
 
 def read_table(data: bytes, file: str, headings: Collection[str] = ()) -> Table:
-    """Read a CSV file, or the first sheet of a spreadsheet.
+    """Read a CSV file.
 
     Args:
         headings: column names that the teacher has used.
@@ -95,12 +104,6 @@ def read_table(data: bytes, file: str, headings: Collection[str] = ()) -> Table:
     Raises:
         ConfigError: it is none, has no row below the column names, or has a quote that is not closed.
     """
-    if data.startswith(SIGNATURES):
-        if (converted := convert_to_csv(data)) is None:
-            raise ConfigError(
-                f"{file}: this spreadsheet is empty, damaged, too large or locked: save it as CSV"
-            )
-        data = converted
     text, is_legacy = decode_source(data)
     if re.match(r"\s*<(?:[!?]|html|table)", text, re.IGNORECASE):
         raise ConfigError(f"{file}: this is HTML or XML: open it in a spreadsheet, and save it as CSV")
@@ -127,14 +130,21 @@ def _parse(text: str, separator: str) -> Iterator[_Record]:
         line = reader.line_num + 1
 
 
-def _rate_separator(text: str, separator: str) -> tuple[int, bool, int, int]:
-    """Prefer the separator that shows known headings, then the one that gives rows of equal length."""
+def _rate_separator(text: str, separator: str) -> tuple[int, ...]:
+    """Prefer the separator that shows known headings, then the one that gives rows of equal length.
+
+    Names contain commas, as `Roe, Dan` does. So tabs win if most rows have them, since no name has one. In a
+    tie, a separator loses if spaces follow it, as they follow punctuation.
+    """
     head = list(islice(_parse(text, separator), _HEAD_ROWS))
     if not head:
-        return 0, False, 0, 0
+        return ()
     header, *rows = head[_find_header(head) :]
     equal = sum(len(row.cells) == len(header.cells) for row in rows)
-    return _count_headings(header.cells), header.width > 1, equal, header.width
+    tabbed = sum(row.width > 1 and not row.cells[0].endswith((",", ";")) for row in (header, *rows))
+    is_tabbed = separator == "\t" and 2 * tabbed > len(rows) + 1
+    spaced = text.count(f"{separator} ") if header.width > 1 else 0
+    return _count_headings(header.cells), is_tabbed, header.width > 1, equal, header.width, -spaced
 
 
 def _find_header(head: Sequence[_Record]) -> int:
@@ -185,7 +195,9 @@ def _has_headings(columns: Sequence[tuple[str, list[str]]], headings: Collection
     used = {normalize_heading(each) for each in headings if not each.isdecimal()} - {""}
     words = " ".join(cell for cell, _cells in columns).casefold().split()
     for at, (cell, cells) in enumerate(columns):
-        is_above_numbers = bool(cells) and all(map(_DIGITS.search, cells))
+        # The login `sid` may be above the login `ab12`, but not above `1002`. `SID` is above any number.
+        is_number = _DIGITS.search if cell.isupper() else _DIGITS.fullmatch
+        is_above_numbers = bool(cells) and all(map(is_number, cells))
         # As in `sid,Sid Lee`. Above numbers, `SID` is a heading, unless the row has this word again.
         is_name = _NAMELIKE.fullmatch(cell) and (words.count(cell.casefold()) > 1 or not is_above_numbers)
         is_known = (_is_known(cell) and not is_name) or normalize_heading(cell) in used
@@ -193,6 +205,14 @@ def _has_headings(columns: Sequence[tuple[str, list[str]]], headings: Collection
         if (is_known and {*cells} != {cell}) or cell == f"Column {at + 1}":
             return True
     return False
+
+
+def _may_be_student(columns: Sequence[tuple[str, list[str]]], headings: Collection[str]) -> bool:
+    """Whether only a word such as `SID` speaks for headings, and another cell may be a full name."""
+    others = [column for column in columns if not _NAMELIKE.fullmatch(column[0])]
+    is_chosen = any(cell in headings for cell, _cells in columns if cell)
+    has_full_name = any(" " in cell for cell, _cells in others)
+    return has_full_name and not is_chosen and not _has_headings(others, headings)
 
 
 def _is_known(cell: str) -> bool:
@@ -210,7 +230,8 @@ def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Co
     columns = [] if any(map(ADDRESS.fullmatch, header)) else _list_columns(header, body)
     has_headings = not records or _has_headings(columns, headings)
     is_above_addresses = any(cell and cells and all(map(ADDRESS.fullmatch, cells)) for cell, cells in columns)
-    if not has_headings and is_above_addresses and not any(map(_DIGITS.search, header)):
+    is_guess = not has_headings and is_above_addresses and not any(map(_DIGITS.search, header))
+    if is_guess or (has_headings and _may_be_student(columns, headings)):
         has_headings = True
         warnings.append(
             f"{file}: line {records[start].line} ({_quote(header)}) is read as the column names. If it is a "
@@ -225,11 +246,13 @@ def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Co
         header = [f"Column {at + 1}" for at in range(len(header))]
         body = records[start:]
     rows = []
+    surplus = {}
     for record in body:
         if [cell.strip().lstrip("\ufeff") for cell in record.cells[: len(header) + 1]] == header:
             warnings.append(f"{file}: line {record.line} repeats the column names, and is ignored")
             continue
         if any(map(str.strip, record.cells[len(header) :])):
+            surplus[record.line] = record.width - len(header)
             warnings.append(
                 f"{file}: line {record.line} ({_quote(record.cells)}) has more cells than there are column "
                 f"names: put a cell that contains {separator!r} in quotes"
@@ -243,7 +266,8 @@ def _arrange(records: Sequence[_Record], separator: str, file: str, headings: Co
     cells = tuple(_resize(each.cells, width) for each in rows)
     lines = tuple(each.line for each in rows)
     separator = separator if width > 1 else ""
-    return Table(file, _resize(header, width), cells, lines, separator, tuple(warnings), has_headings)
+    labels = _resize(header, width)
+    return Table(file, labels, cells, lines, separator, tuple(warnings), has_headings, surplus, len(header))
 
 
 def _resize(row: Row, width: int) -> Row:
@@ -256,6 +280,14 @@ def _quote(row: Row) -> str:
 
 
 def clean_cell(text: str) -> str:
-    """Return an ID or a name as one line without invisible characters."""
-    visible = text if text.isprintable() else "".join(each if each.isprintable() else " " for each in text)
-    return " ".join(visible.split())[:TEXT_MAX]
+    """Return an ID or a name as one line without invisible characters, except those of its spelling."""
+    if not text.isprintable():
+        text = "".join(
+            char if char.isprintable() or (char in _JOINERS and _takes_joiner(before)) else " "
+            for before, char in pairwise(" " + text.translate(_BREAK_HINTS))
+        )
+    return " ".join(text.split())[:TEXT_MAX]
+
+
+def _takes_joiner(char: str) -> bool:
+    return char.isprintable() and not char.isascii()

@@ -17,16 +17,68 @@ export function drawQuestion({ key, text, is_return: isReturn }, answer) {
   return el("fieldset", {}, el("legend", {}, capitalize(text)), el("div", { class: "options" }, ...choices));
 }
 
+/** @type {(plan: ClassListPlan) => string} */
+function describeSheet({ sheet, other_sheets: others }) {
+  const advice = ` To use another sheet (${listNames(others)}), save the file while that sheet is open.`;
+  return `The sheet “${sheet}” was read.${others.length ? advice : ""}`;
+}
+
+/** The menus for the columns of the ID and the name. They appear once the gateway has read a list. */
+function createColumnMenus() {
+  const [id, first, middle, last] = [el("select"), el("select"), el("select"), el("select")];
+  const middleField = labelField("middle-names", "Column of middle names", middle);
+  const element = el(
+    "div",
+    { hidden: true },
+    labelField("column", "Column of IDs", id, "It identifies a student all term."),
+    labelField("names", "Column of names", first, "Full names, or first names."),
+    middleField,
+    labelField("last-names", "Column of last names", last, "Only if they have a column of their own."),
+  );
+  const names = [first, middle, last];
+  // Until the teacher chooses a column of names, the gateway guesses, and warns if it finds none.
+  let hasChosenNames = false;
+  for (const menu of names)
+    menu.addEventListener("change", () => {
+      hasChosenNames = true;
+    });
+  /** @type {(menu: HTMLSelectElement, columns: string[], none: string, chosen?: string) => void} */
+  const fill = (menu, columns, none, chosen) =>
+    menu.replaceChildren(
+      el("option", { value: "" }, none),
+      ...columns.map((name) => el("option", { value: name, selected: name === chosen }, name)),
+    );
+  return {
+    element,
+    /** @param {ClassListPlan} plan */
+    show({ columns, id_column: idColumn, name_columns: found }) {
+      element.hidden = false;
+      fill(id, columns, "Choose…", idColumn);
+      if (hasChosenNames) return;
+      middleField.hidden = found.length < names.length;
+      const chosen = middleField.hidden ? [found[0], "", found[1]] : found;
+      for (const [at, menu] of names.entries()) fill(menu, columns, "None", chosen[at]);
+    },
+    read: () => ({
+      id_column: id.value,
+      ...(hasChosenNames && { name_columns: names.map(({ value }) => value).filter(Boolean) }),
+    }),
+    clear() {
+      element.hidden = true;
+      hasChosenNames = false;
+      id.replaceChildren();
+    },
+  };
+}
+
 /** Ask for a class list, show what the gateway has read, and enrol. Returns null if the teacher cancels.
  * @type {(page: TeacherPage, course: Pick<Course, "id" | "name">) => Promise<CourseTable | null>} */
 export function importClassList({ root, gateway }, course) {
   const text = el("textarea", { rows: 6, spellcheck: "false", placeholder: "Name,Login\nAnn Lee,ann" });
   const file = el("input", { type: "file", accept: ".csv,.tsv,.txt,.xlsx,.xls,.ods" });
-  const column = el("select");
-  const columnField = labelField("column", "Column of IDs", column, "It identifies a student all term.");
+  const columns = createColumnMenus();
   const questions = el("div");
   const summary = el("div", { id: "preview", role: "status" });
-  columnField.hidden = true;
   /** @type {Record<string, boolean>} */
   let answers = {};
   /** The plan that the teacher sees, if it can be applied.
@@ -35,10 +87,9 @@ export function importClassList({ root, gateway }, course) {
   let requests = 0;
 
   /** @param {ClassListPlan} plan */
-  const draw = ({ columns, id_column: chosen, students, added, warnings, errors, questions: open }) => {
-    const options = columns.map((name) => el("option", { value: name, selected: name === chosen }, name));
-    column.replaceChildren(el("option", { value: "" }, "Choose…"), ...options);
-    columnField.hidden = false;
+  const draw = (plan) => {
+    const { students, added, warnings, errors, questions: open } = plan;
+    columns.show(plan);
     // An answer can raise a further question.
     const drawn = new Set([...questions.querySelectorAll("input")].map(({ name }) => name));
     for (const question of open.filter(({ key }) => !drawn.has(key)))
@@ -50,6 +101,7 @@ export function importClassList({ root, gateway }, course) {
     const names = listNames(students.map(nameStudent));
     const counts = `${count(students.length, "student")}, ${added} new${names && `: ${names}`}.`;
     summary.replaceChildren(
+      plan.sheet && el("p", { id: "sheet" }, describeSheet(plan)),
       ...errors.map((error) => drawRemark(error, "bad")),
       ...warnings.map((warning) => drawRemark(warning)),
       errors.length || open.length ? "" : el("p", {}, counts),
@@ -59,7 +111,7 @@ export function importClassList({ root, gateway }, course) {
     const request = ++requests;
     const content = file.files?.[0] ?? new Blob([text.value]);
     if (!content.size) throw new Error("paste a class list, or choose a file");
-    const body = { data: await encodeBlob(content), id_column: column.value, answers };
+    const body = { data: await encodeBlob(content), ...columns.read(), answers };
     /** @type {ClassListPlan} */
     const plan = await gateway.call("POST", `v1/courses/${course.id}/class-lists`, body);
     if (request !== requests) return null;
@@ -81,10 +133,9 @@ export function importClassList({ root, gateway }, course) {
     source.addEventListener("input", () => {
       reset();
       other.value = "";
-      column.replaceChildren();
-      columnField.hidden = true;
+      columns.clear();
     });
-  column.addEventListener("change", reset);
+  columns.element.addEventListener("change", reset);
   questions.addEventListener("change", () => {
     shown = null;
   });
@@ -101,7 +152,7 @@ export function importClassList({ root, gateway }, course) {
     el("p", { class: "muted" }, "Students who are already enrolled keep their links and their work."),
     labelField("list", "Class list", text, "Paste the rows of a spreadsheet, with their headings."),
     labelField("file", "Or a spreadsheet or CSV file", file),
-    columnField,
+    columns.element,
     questions,
     summary,
   ];

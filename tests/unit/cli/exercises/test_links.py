@@ -5,6 +5,7 @@ import io
 
 import pytest
 
+from tests.support.spreadsheets import SAVED, SAVED_STUDENTS
 from tests.support.teacher_commands import Teacher
 
 NUMBERED = "Number,Name,Email\n1,Ida Berg,ida@x.test\n"
@@ -186,3 +187,17 @@ def test_output_keeps_columns_and_separator_and_names_rows_without_an_id(teacher
         first[3],
     )
     assert "line 3 (Jon, A) has no `Login`, and gets no link" in ran.stderr
+
+
+def test_options_choose_the_columns_of_the_id_and_the_name(teacher):
+    ran = teacher.run("Roe,Dan,droe\n", "--id", "3", "--name", "2", "--name", "1")
+    assert (ran.ids, [*ran.links]) == (["droe"], ["Dan Roe"])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("file", SAVED, ids=lambda file: file.suffix)
+def test_spreadsheet_gives_links_to_the_sheet_that_was_open_and_names_it(teacher, file):
+    ran = teacher.command("exercises", "links", teacher.link, file)
+    _header, *rows = csv.reader(io.StringIO(ran.stdout))
+    assert [(identifier, name) for identifier, name, link in rows if link] == SAVED_STUDENTS
+    assert "`2027`" in ran.stderr

@@ -96,6 +96,8 @@ def describe(text, id_label=""):
         ("Name,First Name,Last Name,SID,Email\nAnn Lee,Ann,Lee,7001,a@x.test", "a@x.test", "Ann Lee"),
         ("identifier,github_username,github_id,name\nlee01,,,", "lee01", ""),
         ("OrgDefinedId,Username,End-of-Line Indicator\n#7001,#ann,#", "#ann", ""),
+        ("Schüler/in\tLogin\nRoe, Dan\tdroe", "droe", "Roe, Dan"),
+        ("Roe, Dan\tdan@x.test\nPoe, Eva\teva@x.test", "eva@x.test", "Poe, Eva"),
         ("Campus ID,Name\n7001,Ann Lee", "7001", "Ann Lee"),
         ("ID,Student\nA17,Ann Lee", "A17", "Ann Lee"),
         ("ID,FirstName,LastName,Section\n7001,Ann,Lee,A", "7001", "Ann Lee"),
@@ -119,6 +121,7 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
         ("sid,Sid Lee\nann,Ann Kim", "1", "sid"),
         ("sid,Sid McDonald\nAB12,Ann Kim", "1", "sid"),
         ("Sid,Sid van Dyk\nAnn,Ann Kim", "1", "Sid"),
+        ("sid,Siddharth Rao\nab12,Ann Lee", "1", "sid"),
         ("17,Lee,Sid\n18,Kim,Ann", "1", "17"),
         ("17,Last,James\n18,Kim,Ann", "1", "17"),
         ("ann,Kim,Ann\nsid,Lee,Sid\nbo,Do,Bo", "1", "ann"),
@@ -133,6 +136,15 @@ def test_plain_list_has_its_ids_as_written(text, identifier, name):
 )
 def test_first_row_is_a_student_unless_it_is_known_to_have_headings(text, label, first):
     assert read_class_list(text.encode(), "class.csv", label).rows[0][0] == first
+
+
+@pytest.mark.parametrize(
+    ("first", "label", "count"),
+    [("SID,Siddharth Rao", "", 1), ("SID,Lab Group", "SID", 0), ("SID,Full Name", "", 0), ("SID,Lab", "", 0)],
+)
+def test_headings_that_may_be_a_student_are_reported(first, label, count):
+    listed = read_class_list(f"{first}\nAB12,Ann Lee".encode(), "class.csv", label)
+    assert (len(listed.rows), len(listed.warnings)) == (1, count)
 
 
 def test_first_row_without_a_known_heading_is_reported():

@@ -79,10 +79,66 @@ def test_column_that_has_known_ids_by_chance_is_not_adopted(text, students):
     assert adopt_id_column(read_class_list(text.encode(), "class.csv"), "ID", known).id_column == 0
 
 
-@pytest.mark.parametrize("text", ["Login,Name\na,Ann\nb,Bo\nTotal: 2", "Email\na@x.test\nb@x.test\nTotal: 2"])
-def test_row_that_may_be_a_note_is_named(text):
+@pytest.mark.parametrize(
+    ("text", "ids", "lines"),
+    [
+        ("ID,Name,Fee\n401,Ida,5\n517,Pia,7\nTotal,,12", "401 517", [4]),
+        ("Login,Name\na,Ann\nb,Bo\nTotal: 2", "a b", [4]),
+        ("ID,Name,Fee\n401,Ida,5\n517,Pia,7\nYhteensä,,12", "401 517 Yhteensä", [4]),
+        ("Email\na@x.test\nb@x.test\nTotal:2", "a@x.test b@x.test Total:2", [4]),
+        ("ID,Name,Fee\n401,Ida,5\n517,Pia,7\n600,,12", "401 517 600", []),
+        ("Login,Name\nann,Ann Lee\nsum,Sum Wong", "ann sum", []),
+    ],
+)
+def test_row_of_totals_gets_no_link_and_a_row_that_may_be_a_note_is_named(text, ids, lines):
     plan = plan_enrolments(read_class_list(text.encode(), "class.csv"), {}, pytest.fail)
-    assert plan.warnings == ("class.csv: line 4 (Total: 2) gets a link, but may be a note and no student",)
+    assert [each.id for each in plan.enrolments] == ids.split()
+    assert [int(each.split()[2]) for each in plan.warnings] == lines
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Name,ID\nLee, Ann,1001\nLee, Ann,1003",
+        "Name,Login\nBo Kim,bo\nLee,Ann,alee",
+        "Name,Room,ID\nLee, Ann,12,1001",
+        "Login,Name\nlee,Lee, Ann\nlee,Lee, Bo",
+    ],
+)
+def test_comma_without_quotes_gives_no_wrong_or_shared_link(text):
+    with pytest.raises(ConfigError, match="line"):
+        read(text)
+
+
+@pytest.mark.parametrize("text", ["Name,ID\nAnn Lee,1001,joined late", "ID,Name\n1001,Ann Lee,2nd try"])
+def test_surplus_cell_that_cannot_have_moved_the_id_is_accepted(text):
+    assert [(each.id, each.name) for each in read(text)[1]] == [("1001", "Ann Lee")]
+
+
+@pytest.mark.parametrize(
+    ("text", "labels", "name", "count"),
+    [
+        ("Roe,Dan,droe", None, "", 1),
+        ("Roe,Dan,droe", ["2", "1"], "Dan Roe", 0),
+        ("Roe,Dan,droe", [], "", 0),
+        ("Oppilas,Room,Login\nDan Roe,1,droe", None, "", 1),
+        ("Oppilas,Room,Tunnus\nDan Roe,1,droe", ["Oppilas"], "Dan Roe", 0),
+        ("Room,Seat,Login\n1,2,droe", None, "", 0),
+    ],
+)
+def test_names_come_from_the_chosen_columns_and_are_not_dropped_silently(text, labels, name, count):
+    plan = plan_enrolments(read_class_list(text.encode(), "class.csv", "3", "", labels), {}, pytest.fail)
+    assert (plan.enrolments[0].name, len(plan.warnings)) == (name, count)
+
+
+@pytest.mark.parametrize(
+    ("stored", "cell", "name"),
+    [("Mül ler", "Mül\u00adler", "Müller"), ("\u06a9 \u0646", "\u06a9\u200c\u0646", "\u06a9\u200c\u0646")],
+)
+def test_name_that_was_stored_with_a_space_is_corrected_without_a_question(stored, cell, name):
+    known = {"a": Enrolled(1, "a", stored, "", False, 1, 0, 1, 1, 1)}
+    plan = plan_enrolments(read_class_list(f"Login,Name\na,{cell}".encode(), "class.csv"), known, pytest.fail)
+    assert [(each.number, each.name) for each in plan.enrolments] == [(1, name)]
 
 
 def test_list_with_other_ids_and_no_names_to_compare_needs_its_id_column_chosen():

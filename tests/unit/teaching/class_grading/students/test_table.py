@@ -1,12 +1,9 @@
 """CSV files are read as people save them, and each row is used or named."""
 
-import sys
-
 import pytest
 
 from cluster.errors import ConfigError
-from cluster.teaching.class_grading.students.table import read_table
-from tests.support.zips import zip_bytes
+from cluster.teaching.class_grading.students.table import clean_cell, read_table
 
 PLAIN = 'Login,Name\nann,"Lee, Ann"\nbo,Bo Kim\n'
 
@@ -69,56 +66,30 @@ def test_guessed_encoding_gets_a_warning(encoding, count):
     assert sum("is not UTF-8, and was read as Windows-1252" in each for each in table.warnings) == count
 
 
-def ods(*rows, repeat=1):
-    def cell(value):
-        kind = 'string"' if isinstance(value, str) else f'float" office:value="{value}"'
-        start = f'<table:table-cell table:number-columns-repeated="{repeat}" office:value-type="{kind}>'
-        return f"{start}<text:p>{value}</text:p></table:table-cell>"
-
-    start = f'<table:table-row table:number-rows-repeated="{repeat}">'
-    table = "".join(f"{start}{''.join(map(cell, row))}</table:table-row>" for row in rows)
-    sheets = (
-        f'<table:table table:name="empty"></table:table><table:table table:name="a">{table}</table:table>'
-    )
-    return zip_bytes(
-        {
-            "mimetype": "application/vnd.oasis.opendocument.spreadsheet",
-            "META-INF/manifest.xml": "<manifest:manifest/>",
-            "content.xml": f"<office:spreadsheet>{sheets}</office:spreadsheet>",
-        }
-    )
+@pytest.mark.parametrize(
+    ("text", "first"),
+    [
+        ("Roe, Dan\t1001\nPoe, Eva\t1002\n", ["Roe, Dan", "1001"]),
+        ("Roe, Dan, Jr.\tdan@x.test", ["Roe, Dan, Jr.", "dan@x.test"]),
+        ("Roe,Dan\t1001\nPoe,Eva\t1002\tlate\n", ["Roe,Dan", "1001", ""]),
+        ("Roe, Dan;1001\nPoe, Eva;1002\n", ["Roe, Dan", "1001"]),
+        ("Dan Roe, 1001\nEva Poe, 1002\n", ["Dan Roe", "1001"]),
+        ("Dan Roe,1001\t\nEva Poe,1002\t\n", ["Dan Roe", "1001\t"]),
+    ],
+)
+def test_rows_without_headings_are_not_split_at_the_comma_of_a_name(text, first):
+    assert read(text).rows[0] == first
 
 
-def xlsx(*rows):
-    def cell(value):
-        return (
-            f'<c t="inlineStr"><is><t>{value}</t></is></c>'
-            if isinstance(value, str)
-            else f"<c><v>{value}</v></c>"
-        )
-
-    table = "".join(f"<row>{''.join(map(cell, row))}</row>" for row in rows)
-    sheet = '<sheet name="a" r:id="a"/>'
-    kinds = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-    link = f'<Relationships><Relationship Id="a" Type="{kinds}/{{}}" Target="{{}}"/></Relationships>'.format
-    return zip_bytes(
-        {
-            "_rels/.rels": link("officeDocument", "xl/workbook.xml"),
-            "xl/workbook.xml": f'<workbook xmlns:r="{kinds}"><sheets>{sheet}</sheets></workbook>',
-            "xl/_rels/workbook.xml.rels": link("worksheet", "worksheets/a.xml"),
-            "xl/worksheets/a.xml": f"<worksheet><sheetData>{table}</sheetData></worksheet>",
-        }
-    )
-
-
-@pytest.mark.parametrize("save", [ods, xlsx])
-def test_spreadsheet_gives_its_cells_as_text(save):
-    table = read_table(save(["ID", "Name"], [20270000417, "Groß, Jürgen"], ["007", 1.5]), "class")
-    assert (table.header, table.rows) == (["ID", "Name"], (["20270000417", "Groß, Jürgen"], ["007", "1.5"]))
-
-
-@pytest.mark.exhaustive
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux limits the memory")
-def test_small_spreadsheet_with_millions_of_cells_is_refused():
-    with pytest.raises(ConfigError, match="too large"):
-        read_table(ods(["a"], repeat=9000), "class.ods")
+@pytest.mark.parametrize(
+    ("cell", "cleaned"),
+    [
+        ("\u0646\u06cc\u06a9\u200c\u0646\u0627\u0645", "\u0646\u06cc\u06a9\u200c\u0646\u0627\u0645"),
+        ("\u0dc1\u0dca\u200d\u0dbb\u0dd3", "\u0dc1\u0dca\u200d\u0dbb\u0dd3"),
+        ("Mül\u00adler", "Müller"),
+        ("\u200cann\u200d", "ann"),
+        ("Ann\u00a0\u202eLee\n", "Ann Lee"),
+    ],
+)
+def test_only_invisible_characters_of_the_spelling_stay(cell, cleaned):
+    assert clean_cell(cell) == cleaned
