@@ -43,7 +43,8 @@ def test_a_class_submits_to_a_published_assignment_and_is_regraded(command, url,
     shutil.copytree(BANK, "bank")
     rules = ("--name", make_unique_name(), "--practice", "--attempts", "2")
     published = command("publish", "--gateway", url, "bank", *rules).splitlines()
-    assert [line.split() for line in published[3:-2]][1:] == [
+    assert published[2] == "The starter code earns 2 of 10 points"
+    assert [line.split() for line in published[4:-2]][1:] == [
         ["starter", "code", "Account.java"],
         ["locked", "Overdraft.java"],
     ]
@@ -63,7 +64,8 @@ def test_a_class_submits_to_a_published_assignment_and_is_regraded(command, url,
     made(tmp_path, **{"ann/Account.java": SOLUTION})
     assert command("submit", links["ann"], "ann").splitlines()[-1] == "10 of 10 points"
     command("submit", links["ann"], "ann", status=65)
-    assert command("submit", link, "ann").splitlines()[-1] == "10 of 10 points"
+    practice = command("submit", link, "ann")
+    assert (practice.count("passed"), "10 points" in practice) == (3, False), "attempts are limited"
 
     assert command("exercises", "students", link).splitlines()[1].split() == [
         "ann",
@@ -100,7 +102,9 @@ def test_tests_by_input_and_output_give_the_points_of_grade(url, tmp_path, files
     )
     student = StudentClient(str(Link(url, exercise.id, exercise.practice_credential)))
     sources = {"right": DOUBLES % 2, "wrong": DOUBLES % 3, "broken": "class Main {"}
-    points = {name: student.submit({"Main.java": text}).points for name, text in sources.items()}
+    attempts = {name: student.submit({"Main.java": text}) for name, text in sources.items()}
+    assert {each.verdict for each in attempts["wrong"].result.tests} == {"wrong_answer"}, "also if secret"
+    points = {name: each.points for name, each in attempts.items()}
     made(tmp_path / "class", **{f"{name}/Main.java": text for name, text in sources.items()})
     assert points == {each.name: each.points for each in client.grade(folder, tmp_path / "class")}
     assert points == {"right": exercise.points_max, "wrong": 0, "broken": 0}

@@ -185,7 +185,7 @@ def _print_version(version: Version, verified: Sequence[Grade]) -> None:
     verdicts = (
         "the verdicts of visible tests (the others are sealed)"
         if version.seal
-        else "the names and verdicts of all tests"
+        else "which tests pass"
     )
     click.echo(f"Students see {verdicts}, why visible tests fail, and:")
     rows = [("statement", f"{len(version.statement)} characters")] if version.statement else []

@@ -6,4 +6,10 @@ product. Make `features` and `line` as narrow as the difference allows: a wide r
 
 from tests.releases.differential.comparison import Explanation
 
-EXPLANATIONS: tuple[Explanation, ...] = ()
+EXPLANATIONS: tuple[Explanation, ...] = (
+    Explanation(
+        "exercise",
+        r"^publish stdout: \+ The starter code earns [\d.]+ of [\d.]+ points",
+        "The teacher sees whether the starter code has a part of the solution.",
+    ),
+)

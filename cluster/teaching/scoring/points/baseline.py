@@ -19,6 +19,7 @@ from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade, split_errors
+from cluster.teaching.scoring.points.gradescope_classes import SUPPLIED_CLASSES
 from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, get_top_level_name
 from cluster.teaching.scoring.points.missing_packages import LOMBOK, doubt_missing_packages
 from cluster.teaching.scoring.points.overloads import check_overloads
@@ -47,7 +48,6 @@ from cluster.teaching.scoring.points.withholding import (
     list_missing_packages,
 )
 from cluster.teaching.scoring.points.zeros import diagnose, earns_nothing
-from cluster.teaching.scoring.tasks.gradescope_classes import SUPPLIED_CLASSES
 from cluster.wire.hints import NO_ENTRY_POINT, SEVERAL_MAINS
 from cluster.wire.jobs import UnverifiedKind
 

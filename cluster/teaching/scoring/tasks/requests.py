@@ -37,13 +37,13 @@ from cluster.teaching.scoring.model.assignment import (
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points import protection
+from cluster.teaching.scoring.points.gradescope_classes import supply_gradescope_classes
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers, select_helpers
 from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.tasks.case_runs import run_cases
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
-from cluster.teaching.scoring.tasks.gradescope_classes import supply_gradescope_classes
 from cluster.teaching.scoring.tasks.options import add_unit_options, build_options, choose_uses
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.teaching.scoring.tasks.runners import find_runners
