@@ -10,13 +10,16 @@ import time
 
 import attrs
 import jwt
+import msgspec
 import pytest
 from click.testing import CliRunner
 
+from cluster.api.exercises import AttemptResult
 from cluster.cli import main
 from cluster.client import Client
 from cluster.migrations import exercise_versions
 from cluster.teaching.scoring.model.doubts import list_doubts
+from cluster.teaching.scoring.published.concealment import conceal_failures
 from cluster.teaching.scoring.published.version import decode_version
 from tests.integration.live import Live, eventually, live_cluster
 from tests.releases.differential.courses import RIGHT, build_course
@@ -253,6 +256,7 @@ class Restored:
 
     def check_responses(self):
         idle = has_idle_doubt(self.version) and find_exercises(self.cluster).get(IDLE)
+        released = find_exercises(self.cluster).get(exams.RELEASED)
         forbidden = self.check_forbidden_use()
         for recorded in self.responses:
             if forbidden and forbidden in (recorded["path"] + recorded["credential"]).replace(
@@ -275,6 +279,13 @@ class Restored:
                     rows = [*listed, *(row["student"] for row in each.get("rows", ()))]
                     for row in (row for row in rows if row["id"] == "s2"):
                         row.pop("attempts_left", None)
+            if recorded["path"] == "/v1/student" and recorded["credential"].partition(".")[0] == released:
+                for each in (actual, expected):  # today, a release closes the exam, and shortens the history
+                    del each["refusal"], each["history"]
+            if recorded["credential"] and expected.get("result"):
+                for each in (actual, expected):  # earlier releases showed how a hidden test had failed
+                    result = conceal_failures(msgspec.convert(each["result"], AttemptResult))
+                    each["result"] = msgspec.to_builtins(result)
             if recorded["was_pending"]:
                 for each in (actual, expected):
                     each["result"] = summarise_result(each["result"])

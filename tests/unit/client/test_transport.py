@@ -81,7 +81,8 @@ def test_a_lost_response_is_retried(serve, lost):
 
 
 def test_run_drops_its_own_key_but_not_the_callers_while_the_store_fails(serve):
-    no_store = response(503, {"detail": "jobs can't be stored now: the database of jobs does not answer"})
+    problem = {"title": "", "status": 503, "detail": "jobs can't be stored now", "code": "store_unavailable"}
+    no_store = response(503, problem)
     url, requests = serve(BUSY, no_store, OK, no_store, no_store, no_store, no_store)
     twice = Client(url, retry=Retry(2, longest_s=0))
     assert twice.run("a").job == "j"
