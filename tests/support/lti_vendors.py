@@ -1,4 +1,4 @@
-"""`LearningPlatform` responds as Moodle does. These differ from it as the sources of other platforms say."""
+"""`LearningPlatform` responds mostly as Moodle does. These differ from it as the platforms' sources say."""
 
 import json
 from collections import defaultdict
@@ -9,6 +9,30 @@ from tests.support.lti_platform import LearningPlatform
 
 def parse_time(text):
     return datetime.fromisoformat(text).timestamp()
+
+
+class Moodle(LearningPlatform):
+    """A grade by hand is an override, which hides later scores until a teacher removes it."""
+
+    def __init__(self, *arguments, **keywords):
+        super().__init__(*arguments, **keywords)
+        self._hidden = {}
+
+    def grade_by_hand(self, exercise, user, points):
+        """Override the grade, or with None remove the override."""
+        cell = self.locate_line_item(exercise), user
+        if points is None:
+            self.scores.append(self._hidden.pop(cell))
+            return
+        own = [each for each in self.scores if (each["lineItem"], each["userId"]) == cell]
+        self._hidden.setdefault(cell, own[-1] if own else {"lineItem": cell[0], "userId": user})
+        super().grade_by_hand(exercise, user, points)
+
+    def _store(self, line_item, score):
+        response = super()._store(line_item, score)
+        if response[0] == 204 and (line_item, score["userId"]) in self._hidden:
+            self._hidden[line_item, score["userId"]] = self.scores.pop()
+        return response
 
 
 class Canvas(LearningPlatform):

@@ -68,15 +68,9 @@ class GradebookClient:
         """Send a score, unless the platform's backoff lasts; return None once the platform has it."""
         if not self._platform.owns(grade.line_item):
             return Undelivered("the gradebook's address is not among the platform's `origins`")
-        if grade.expected is None:
-            return await self._write(grade)
-        response = await self._complete(self._read(grade))
-        result = (
-            response if isinstance(response, Undelivered) else scores.parse_result(response.body, grade.user)
-        )
+        result = await self._read(grade)
         if isinstance(result, scores.Result):
-            comparison = scores.compare_result(grade, result)
-            failure = await self._write(grade) if comparison is True else comparison or None
+            failure = await self._replace(grade, result)
             return failure and attrs.evolve(failure, is_stale=True)  # the next read protects a correction
         if not result.is_refused:
             return result
@@ -84,6 +78,26 @@ class GradebookClient:
             return await self._write(grade)  # only its old timestamp can protect a correction
         reason = f"after a restore, the tool must read the cell first, with the scope {RESULT_SCOPE}"
         return attrs.evolve(result, reason=f"{reason}: {result.reason}")
+
+    async def _replace(self, grade: ClaimedGrade, result: scores.Result) -> Undelivered | None:
+        """Write a cell whose value is known, unless it has the score already, or a person's grade."""
+        comparison = scores.compare_result(grade, result)
+        if isinstance(comparison, bool):
+            return await self._write(grade) if comparison else None
+        if not grade.is_confirmed:
+            return comparison
+        if failure := await self._write(grade):
+            return failure
+        # Moodle accepts the score, but goes on showing a grade that a teacher has overridden.
+        after = await self._read(grade)
+        outcome = after if isinstance(after, Undelivered) else scores.compare_result(grade, after)
+        return outcome if isinstance(outcome, Undelivered) else None
+
+    async def _read(self, grade: ClaimedGrade) -> scores.Result | Undelivered:
+        response = await self._complete(self._get_result(grade))
+        return (
+            response if isinstance(response, Undelivered) else scores.parse_result(response.body, grade.user)
+        )
 
     async def _write(self, grade: ClaimedGrade) -> Undelivered | None:
         result = await self._complete(self._negotiate(grade))
@@ -102,6 +116,7 @@ class GradebookClient:
             return response
         is_stale = response.status == HTTPStatus.CONFLICT
         is_refused = HTTPStatus.BAD_REQUEST <= response.status < HTTPStatus.INTERNAL_SERVER_ERROR
+        is_refused |= response.status == HTTPStatus.NOT_IMPLEMENTED
         reason = f"the gradebook responded with {scores.describe_response(response)}"
         return Undelivered(reason, is_refused and not is_stale, is_stale)
 
@@ -140,7 +155,7 @@ class GradebookClient:
         self._failures = 0  # not after a read: a platform may answer these, and fail for each score
         return response
 
-    async def _read(self, grade: ClaimedGrade) -> FetchResponse:
+    async def _get_result(self, grade: ClaimedGrade) -> FetchResponse:
         headers = {"Accept": "application/vnd.ims.lis.v2.resultcontainer+json"}
         ask = partial(self._request, "GET", scores.locate_result(grade), headers, b"")
         response = await ask(token := await self._get_token())

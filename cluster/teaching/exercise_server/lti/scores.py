@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 import msgspec
 
 from cluster.teaching.exercise_server.lti.http_client import FetchResponse
-from cluster.teaching.exercise_server.store.lti import ClaimedGrade, Undelivered
+from cluster.teaching.exercise_server.store.lti import ClaimedGrade, OwnScore, Undelivered
 
 CANVAS_SUBMISSION = "https://canvas.instructure.com/lti/submission"
 """Canvas' extension of a score, which other platforms ignore."""
@@ -28,11 +28,33 @@ _OUTAGES = frozenset({408, 429, 502, 503, 504})
 
 
 class Result(msgspec.Struct, rename="camel"):
-    """The value of a gradebook's cell, on the scale of its column."""
+    """The value of a gradebook's cell, on the scale of its column.
+
+    Attributes:
+        timestamp: Moodle's extension: that of the last score, or the time of a person's change.
+    """
 
     user_id: str | int = ""
     result_score: float | None = None
     result_maximum: float | None = None
+    timestamp: object = None
+
+    def has(self, points: float, points_max: float) -> bool:
+        """Whether the cell has this score, perhaps rounded to two decimals."""
+        if self.result_score is None or not points_max:
+            return False
+        maximum = self.result_maximum or 1.0
+        scaled = points * maximum / points_max
+        is_close = abs(scaled - self.result_score) < ROUNDING * min(maximum / points_max, 1.0)
+        return is_close or round(scaled, 2) == self.result_score
+
+    def is_from(self, own: OwnScore) -> bool:
+        """Whether the tool has written the cell. With an offset or a factor, only Moodle's time shows it."""
+        try:
+            is_simultaneous = datetime.fromisoformat(str(self.timestamp)).timestamp() == int(own.time)
+        except (ValueError, OverflowError):
+            is_simultaneous = False
+        return is_simultaneous or self.has(own.points, own.points_max)
 
 
 def locate_scores(line_item: str) -> str:
@@ -60,26 +82,25 @@ def parse_result(body: bytes, user: str) -> Result | Undelivered:
 def compare_result(grade: ClaimedGrade, result: Result) -> bool | Undelivered:
     """Return whether a score must be sent, or why it must not replace the cell's result.
 
-    A result that the tool can't explain is a teacher's, or was lost by a restore. Only better work since the
+    A result that the tool can't explain is a person's, or was lost by a restore. Only better work since the
     restore replaces it.
     """
     if (found := result.result_score) is None:
         return True
+    own = {(each.points, each.points_max) for each in grade.expected if result.is_from(each)}
+    if own - {(grade.points, grade.points_max)}:
+        return True
     maximum = result.result_maximum or 1.0
-
-    def is_found(points: float, points_max: float) -> bool:
-        return abs(points * maximum - found * points_max) < ROUNDING * min(maximum, points_max)
-
     if grade.points is not None and grade.points_max:
-        if is_found(grade.points, grade.points_max):
+        if own or result.has(grade.points, grade.points_max):
             return grade.is_new_submission and (grade.submitted or 0.0) < (grade.reported or 0.0)
         is_better = grade.points * maximum > found * grade.points_max
         if is_better and grade.restored is not None and (grade.submitted or 0.0) > grade.restored:
             return True
     source = "a teacher's correction" if grade.restored is None else "newer than the backup that was restored"
-    return any(is_found(*each) for each in grade.expected or ()) or Undelivered(
-        f"the gradebook has {found:g} of {maximum:g} points, which may be {source}: "
-        "give the student the right points by hand",
+    return Undelivered(
+        f"the platform's gradebook has {found:g} of {maximum:g} points, which may be {source}, so the cell "
+        "was left alone. To replace them, clear the cell or its override there, or give manual points",
         is_refused=True,
     )
 

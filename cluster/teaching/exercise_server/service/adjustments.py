@@ -49,8 +49,8 @@ def adjust_student(scope: Scope, standing: Standing, asked: AdjustmentsAsked) ->
     if not exercises.set_adjustments(scope.engine, scope.exercise.tenant, changed):
         raise QuotaFull
     scope.record_grades(_explain(student.adjustments, asked, scope.call), student.id)
-    if asked.points is not UNSET:
-        lti.confirm(scope.execute, student.id)
+    if asked.points is not UNSET and asked.points is not None:
+        lti.confirm(scope.execute, student.id, scope.now)
 
 
 def mark_extensions(execute: Execute, grades: Grades) -> None:

@@ -3,14 +3,16 @@
 A row of `grades` is one cell of a gradebook, with its newest score. One gateway at a time holds it while it
 sends. Each request has a later timestamp, so the platform rejects a request that a newer one has overtaken.
 
-A platform may have a newer grade than the store: a teacher's correction while a score waits for its retry, or
-a grade that a restore has lost. Such a cell is read before it is written. Each restored exercise has a nonce
-with the time of the restore, which applies to its cells until their `reported` is set again.
+A cell may have a grade that the store does not know: a person has changed it at the platform, or a restore
+has lost it. So each cell is read before it is written, and compared with the student's history of grades.
+Each restored exercise has a nonce with the time of the restore, which applies to its cells until their
+`reported` is set again.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import NamedTuple
 
 import attrs
 
@@ -35,10 +37,21 @@ _REQUESTS_MAX = 3
 _RESTORE_KEPT_S = 2.0**32
 """How long after a restore its nonces expire: in effect, never."""
 
+_CONFIRMED = -1
+"""The `tries` of a score that `confirm` has queued, until its first delivery ends."""
+
 _SAME_COLUMN = "(rtrim(line_item, '0123456789') = ? AND (line_item = ? OR ? = 1))"
 """Moodle's URL of a column ends with the number of the tool's registration, which may change."""
 
 _NEXT_STAMP = f"CASE WHEN stamp + {_STEP_S} > ? THEN stamp + {_STEP_S} ELSE ? END"
+
+
+class OwnScore(NamedTuple):
+    """A grade that the tool may have left in a cell, with the Unix time at which it was recorded."""
+
+    points: float
+    points_max: float
+    time: float
 
 
 @attrs.frozen
@@ -53,8 +66,8 @@ class ClaimedGrade:
         tries: failed deliveries of this score.
         held: the end of the claim, which also identifies it.
         restored: the Unix time of a restore since which the platform's cell is unknown.
-        expected: the points and maxima that the tool itself may have left in the cell; None if the score
-            replaces anything, so that the cell is not read.
+        expected: the scores that the tool itself may have left in the cell.
+        is_confirmed: a teacher has decided this score, so it replaces any other.
     """
 
     student: int
@@ -71,7 +84,8 @@ class ClaimedGrade:
     tries: int
     held: float
     restored: float | None = None
-    expected: tuple[tuple[float, float], ...] | None = None
+    expected: tuple[OwnScore, ...] = ()
+    is_confirmed: bool = False
 
     @property
     def stamps(self) -> tuple[float, ...]:
@@ -215,12 +229,16 @@ def _note_restore(execute: Execute, now: float) -> None:
         execute("UPDATE grades SET since = ?, due = ? WHERE due IS NULL AND points IS NOT NULL", (now, now))
 
 
-def confirm(execute: Execute, student: int) -> None:
-    """Let a student's score replace whatever the platform has, because a teacher has decided it."""
+def confirm(execute: Execute, student: int, now: float) -> None:
+    """Send a student's score over whatever the platform has, because a teacher has decided it.
+
+    The decision holds for one delivery. Before a retry, a person may have changed the cell again.
+    """
     execute(
-        "UPDATE grades SET reported = coalesce(reported, 0), error = '',"
-        " due = CASE WHEN due IS NOT NULL THEN 0 END WHERE student = ?",
-        (student,),
+        "UPDATE grades SET reported = coalesce(reported, 0), error = '', refused = 0, due = 0, tries = ?,"
+        " since = coalesce(since, ?), stamp = CASE WHEN stamp < ? THEN ? ELSE stamp END"
+        " WHERE student = ? AND points IS NOT NULL",
+        (_CONFIRMED, now, now, now, student),
     )
 
 
@@ -229,19 +247,23 @@ def claim(execute: Execute, count: int, now: float, until: float) -> list[Claime
     _note_restore(execute, now)
     rows = execute(
         "SELECT student, line_item, platform, client_id, tenant, external, points, grades.points_max,"
-        " stamp, submitted, reported, tries, expires, CASE WHEN error <> '' OR held > 0 THEN since END"
+        " stamp, submitted, reported, tries, expires, since, held"
         " FROM grades JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise"
         " LEFT JOIN lti_nonces ON reported IS NULL AND nonce = ? || exercise"
         " WHERE due <= ? AND held <= ? ORDER BY tries, due LIMIT ?",
         (RESTORED, now, now, count),
     ).fetchall()
     claimed = []
-    for *row, expires, retried_since in rows:
-        grade = ClaimedGrade(*(*row, until))
+    for *row, tries, expires, since, held in rows:
+        grade = ClaimedGrade(*(*row, max(tries, 0), until))
+        grade = attrs.evolve(grade, is_confirmed=tries == _CONFIRMED and not held)
         if expires:
-            grade = attrs.evolve(grade, restored=expires - _RESTORE_KEPT_S, expected=())
-        elif retried_since is not None:
-            grade = attrs.evolve(grade, expected=_list_scores(execute, grade.student, retried_since))
+            grade = attrs.evolve(grade, restored=expires - _RESTORE_KEPT_S)
+        else:
+            expected = _list_scores(execute, grade.student, since)
+            if grade.reported is None:
+                expected += _list_replaced_scores(execute, grade)
+            grade = attrs.evolve(grade, expected=expected)
         claimed.append(grade)
         execute(
             "UPDATE grades SET held = ?, stamp = ? WHERE student = ? AND line_item = ?",
@@ -250,14 +272,26 @@ def claim(execute: Execute, count: int, now: float, until: float) -> list[Claime
     return claimed
 
 
-def _list_scores(execute: Execute, student: int, since: float) -> tuple[tuple[float, float], ...]:
+def _list_scores(execute: Execute, student: int, since: float) -> tuple[OwnScore, ...]:
     """Return a student's grade before a time, and all later ones: a failed request may still have arrived."""
     rows = execute(
-        "SELECT points, points_max FROM grade_changes WHERE student = ? AND points IS NOT NULL AND number >="
-        " (SELECT coalesce(max(number), 0) FROM grade_changes WHERE student = ? AND created < ?)",
+        "SELECT points, points_max, created FROM grade_changes WHERE student = ? AND points IS NOT NULL AND"
+        " number >= (SELECT coalesce(max(number), 0) FROM grade_changes WHERE student = ? AND created < ?)",
         (student, student, since - _REQUEST_STEP_S),  # the history rounds its times
     )
-    return tuple(map(tuple, rows.fetchall()))
+    return tuple(OwnScore(*row) for row in rows.fetchall())
+
+
+def _list_replaced_scores(execute: Execute, grade: ClaimedGrade) -> tuple[OwnScore, ...]:
+    """Return the user's grades in exercises that have lost their cell, as when an activity gets another."""
+    rows = execute(
+        "SELECT other.grade_points, other.grade_max FROM students AS own"
+        " JOIN students AS other USING (platform, context, external)"
+        " WHERE own.id = ? AND other.exercise IN (SELECT id FROM exercises WHERE tenant = ?)"
+        " AND other.grade_points IS NOT NULL AND NOT EXISTS (SELECT 1 FROM grades WHERE student = other.id)",
+        (grade.student, grade.tenant),
+    )
+    return tuple(OwnScore(points, points_max, 0.0) for points, points_max in rows.fetchall())
 
 
 def release(
@@ -269,8 +303,13 @@ def release(
     values: tuple[object, ...] = ()
     changes = "since = NULL, due = NULL, error = '', refused = 0"
     if failure:
-        changes = "due = ?, tries = tries + ?, error = ?, refused = ?"
-        values = (now + delay_s, int(failure.was_tried), failure.reason, int(failure.is_refused))
+        changes = "due = ?, tries = ?, error = ?, refused = ?"
+        values = (
+            now + delay_s,
+            grade.tries + int(failure.was_tried),
+            failure.reason,
+            int(failure.is_refused),
+        )
         if failure.is_stale:
             changes = f"{changes}, stamp = {_NEXT_STAMP}"
             values = (*values, now, now)

@@ -14,7 +14,7 @@ from cluster.teaching.exercise_server.lti.scores import (
     encode_score,
     parse_result,
 )
-from cluster.teaching.exercise_server.store.lti import ClaimedGrade
+from cluster.teaching.exercise_server.store.lti import ClaimedGrade, OwnScore
 
 PLAIN = {"content-type": "text/plain; charset=utf-8"}
 
@@ -63,3 +63,32 @@ def test_only_the_users_own_result_counts():
 def test_equal_points_are_sent_again_only_for_an_earlier_submission(reported, is_sent):
     grade = ClaimedGrade(1, "item", "issuer", "tool", "", "u", 1.0, 3.0, 99.0, 50.0, reported, 1, 0.0)
     assert compare_result(grade, Result("u", 33.33, 100)) is is_sent
+
+
+@pytest.mark.parametrize(
+    ("result", "is_own"),
+    [
+        pytest.param(Result("u", 3.33, 10), True, id="rounded"),
+        pytest.param(Result("u", 0.33, 1), True, id="rounded on a small scale"),
+        pytest.param(Result("u", 0.3333), True, id="a share"),
+        pytest.param(Result("u", 0.335), False, id="half a point more"),
+        pytest.param(Result("u", 0, 100), False, id="zero"),
+        pytest.param(Result("u", 43.33, 100, "1970-01-01T01:00:50+01:00"), True, id="Moodle's offset"),
+        pytest.param(Result("u", 43.33, 100, "1970-01-01T01:00:51+01:00"), False, id="Moodle's override"),
+        pytest.param(Result("u", 43.33, 100, 50), False, id="no time"),
+    ],
+)
+def test_only_the_tools_own_score_is_replaced(result, is_own):
+    earlier = (OwnScore(33.33, 100.0, 50.5),)
+    grade = ClaimedGrade(
+        1, "item", "issuer", "tool", "", "u", 70.0, 100.0, 99.0, 60.0, 50.0, 0, 0.0, None, earlier
+    )
+    assert (compare_result(grade, result) is True) == is_own
+
+
+def test_a_change_by_a_hundredth_is_sent():
+    earlier = (OwnScore(7.5, 10.0, 50.0),)
+    grade = ClaimedGrade(
+        1, "item", "issuer", "tool", "", "u", 7.51, 10.0, 99.0, 50.0, 50.0, 0, 0.0, None, earlier
+    )
+    assert compare_result(grade, Result("u", 7.5, 10)) is True

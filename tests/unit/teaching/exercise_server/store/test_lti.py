@@ -5,7 +5,7 @@ import pytest
 from cluster.api.exercises import Rules
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
-from cluster.teaching.exercise_server.store import exercises, lti
+from cluster.teaching.exercise_server.store import exercises, lti, standings
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 
 EXERCISE = ExerciseRecord("e", "ann", "bank", VersionRecord(1, "Bank", 10.0, True), Rules())
@@ -120,11 +120,35 @@ def test_of_two_courses_with_one_column_that_with_the_users_cell_owns_it(engine)
     assert lti.find_owner(engine.execute, "item1", "u1", "c1") is None
 
 
-def test_only_a_retry_expects_a_value_in_the_cell(engine):
-    (first,) = lti.claim(engine.execute, 8, 100.0, 130.0)
-    lti.release(engine.execute, first, lti.Undelivered("down"), 100.0, 0.0)
-    (retry,) = lti.claim(engine.execute, 8, 100.0, 130.0)
-    lti.release(engine.execute, retry, lti.Undelivered("corrected"), 100.0, 60.0)
-    lti.confirm(engine.execute, 1)
-    (decided,) = lti.claim(engine.execute, 8, 100.0, 130.0)
-    assert (first.expected, retry.expected, decided.expected) == (None, (), None)
+def test_a_confirmation_holds_for_one_delivery(engine):
+    def fail():
+        (grade,) = lti.claim(engine.execute, 8, 100.0, 130.0)
+        lti.release(engine.execute, grade, lti.Undelivered("down"), 100.0, 0.0)
+        return grade.is_confirmed, grade.tries
+
+    assert fail() == (False, 0)
+    lti.confirm(engine.execute, 1, 100.0)
+    assert [fail(), fail()] == [(True, 0), (False, 1)]
+
+
+def test_a_confirmation_does_not_outlast_a_gateway_that_has_died(engine):
+    lti.confirm(engine.execute, 1, 100.0)
+    claims = [lti.claim(engine.execute, 8, now, now + 30) for now in (100.0, 130.0)]
+    assert [grade.is_confirmed for (grade,) in claims] == [True, False]
+
+
+def test_a_confirmation_clears_no_cell(engine):
+    lti.set_score(engine.execute, 1, None, None, 100.0)
+    lti.confirm(engine.execute, 1, 100.0)
+    assert [grade.is_confirmed for grade in lti.claim(engine.execute, 8, 100.0, 130.0)] == [False]
+
+
+def test_the_grade_of_an_activitys_earlier_exercise_is_the_tools_own(engine):
+    other = ExerciseRecord("f", "ann", "shop", VersionRecord(1, "Shop", 10.0, True), Rules())
+    exercises.add_version(engine, other, b"first")
+    exercises.enrol(engine, other, [("u1", "One")], "https://lms.test", "c1")
+    standings.record(engine.execute, {1: standings.RecordedGrade(3.0, 10.0, "", 1)})
+    lti.add_line_item(engine, other, 2, "item", "tool")
+    lti.set_score(engine.execute, 2, 1.0, 10.0, 100.0)
+    (grade,) = lti.claim(engine.execute, 8, 100.0, 130.0)
+    assert [each[:2] for each in grade.expected] == [(3.0, 10.0)]
