@@ -10,12 +10,17 @@ from cluster.teaching.class_grading.reports.gradebooks import Gradebook, Table, 
 from cluster.teaching.class_grading.students.class_list import POINTS_POSSIBLE, ClassList
 from cluster.teaching.class_grading.students.matching import is_canvas_name
 from cluster.teaching.class_grading.students.table import Row
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 
 TABLE = "canvas.csv"
 
 _GROUPS = "canvas:groups"
 """The key under which the grades of all groups are recorded."""
 
+_NAMED_MAX = 10
+"""Assignments that a doubt lists."""
+
+_ASSIGNMENT = re.compile(r".+ \(\d+\)")
 _NOT_ASSIGNED = "N/A"
 _TOTAL = re.compile("(?:Current|Final) (?:Score|Points|Grade)|Override (?:Score|Grade)")
 """Canvas takes each column whose heading contains this for a total, and skips it."""
@@ -30,6 +35,23 @@ def read_maximum(listed: ClassList, title: str) -> float | None:
     return parse_number(next(cells, ""))
 
 
+def ask_about_column(listed: ClassList, title: str) -> Doubt | None:
+    """Return a doubt if the gradebook lacks the assignment: the import would add a column to the course."""
+    if _find_columns(listed, title):
+        return None
+    names = [f"`{name}`" for name in listed.header if _ASSIGNMENT.fullmatch(name)]
+    shown = ", ".join(names if len(names) <= _NAMED_MAX else ["…", *names[-_NAMED_MAX:]])
+    answers = [
+        Answer("Create the assignment in Canvas, publish it, and export the gradebook again"),
+        confirm(f"new column {title}", "Let the import add this assignment to Canvas"),
+    ]
+    if names:
+        answers.insert(
+            0, Answer(f"Set `title` to the assignment's name in Canvas. The gradebook has {shown}")
+        )
+    return Doubt(f"Canvas' gradebook has no column for the assignment `{title}`", tuple(answers))
+
+
 def build_table(book: Gradebook) -> Table | None:
     """Return the table; None if the class list is not Canvas' gradebook, or the assignment is ambiguous."""
     listed = book.class_list
@@ -42,9 +64,6 @@ def build_table(book: Gradebook) -> Table | None:
         names = " and ".join(f"`{listed.header[at]}`" for at in columns)
         book.warnings.append(f"no {TABLE}: the gradebook has {names}: set `title` in assignment.yml to one")
         return None
-    if not columns:
-        problem = f"the gradebook has no assignment `{book.title}`"
-        book.warnings.append(f"{TABLE}: {problem}: importing the file makes one")
     return _fill_gradebook(book, listed, next(iter(columns), None))
 
 

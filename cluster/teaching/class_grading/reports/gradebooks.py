@@ -80,13 +80,16 @@ class Gradebook:
             self.record.has(key, each) for each in (present, [self._export, present])
         )
 
-    def claim_row(self, key: str, who: str, present: Sequence[str], new: Sequence[str]) -> bool:
+    def claim_row(
+        self, key: str, who: str, present: Sequence[str], new: Sequence[str], *, is_own: bool = False
+    ) -> bool:
         """Return whether a row may be imported, and then record it.
 
         Args:
             present, new: the grade and any comment, each in the form in which equal values are equal texts.
+            is_own: no person has entered the present cells, although the record lacks them.
         """
-        if present != new and not self.may_replace(key, present):
+        if present != new and not is_own and not self.may_replace(key, present):
             self.kept.append(who)
             return False
         self.record_rows(key, [present], [new])
@@ -151,6 +154,10 @@ class ImportRecord:
     def put(self, key: str, contents: Iterable[object]) -> None:
         """Replace the recorded contents of a row."""
         self._digests[key] = set(map(_digest, contents))
+
+    def add(self, key: str, content: object) -> None:
+        """Record one more content of a row."""
+        self._digests.setdefault(key, set()).add(_digest(content))
 
     def encode(self) -> bytes:
         """Return the content of `RECORD_FILE`."""

@@ -9,6 +9,7 @@ import re
 import zipfile
 
 from cluster.formatting import number
+from cluster.migrations import moodle_zeros
 from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.class_grading.reports.gradebooks import Gradebook, Table, normalize_grade, parse_number
 from cluster.teaching.class_grading.students.class_list import ClassList
@@ -19,6 +20,9 @@ from cluster.teaching.scoring.points.grades import Grade
 
 TABLE = "moodle.csv"
 FEEDBACK_ZIP = "moodle-feedback.zip"
+
+ZERO = "0.000001"
+"""Moodle 5.3 takes a 0 for no grade, and keeps the old one. Stored with five decimals, this becomes 0."""
 
 _TAG = re.compile("<[^<>]*>")
 
@@ -72,6 +76,13 @@ def _fill_worksheet(book: Gradebook, listed: ClassList, columns: Columns) -> Tab
     needed = {columns.identifier, columns.feedback}
     kept = [at for at in range(len(listed.header)) if at <= last or at in needed]
     yield [listed.header[at] for at in kept]
+    exported = {
+        listed.read_id(row, columns.identifier): moodle_zeros.Exported(
+            _read_cells(row, columns), "" if columns.graded_at is None else row[columns.graded_at]
+        )
+        for row in listed.rows
+    }
+    ignored, unclear = moodle_zeros.find_ignored(exported, book.record.has)
     for row, grade in book.match(listed):
         if grade is None:
             continue
@@ -81,18 +92,35 @@ def _fill_worksheet(book: Gradebook, listed: ClassList, columns: Columns) -> Tab
             book.left_out.add(grade.submission.student)
             continue
         cells: list[Cell] = list(row)
-        cells[columns.grade] = grade.points
-        present = [normalize_grade(row[columns.grade])]
         new = [number(grade.points or 0.0)]
+        is_zero = new == ["0"]
+        cells[columns.grade] = ZERO if is_zero else grade.points
         if columns.feedback is not None:
             comment = feedback_html(grade, book.title)
             cells[columns.feedback] = f"<pre>{comment}</pre>"
-            present.append(_normalize_comment(row[columns.feedback]))
             new.append(_normalize_comment(html.unescape(_TAG.sub("", comment))))
-        if book.claim_row(listed.read_id(row, columns.identifier), who, present, new):
+        key = listed.read_id(row, columns.identifier)
+        if row[columns.grade].strip() and (key in ignored or key in unclear):
+            book.warnings.append(_explain_zero(who, row[columns.grade], is_ignored=key in ignored))
+        if book.claim_row(key, who, _read_cells(row, columns), new, is_own=key in ignored):
+            if is_zero:
+                book.record.add(key, moodle_zeros.ARRIVES)
             yield [cells[at] for at in kept]
         else:
             book.left_out.add(grade.submission.student)
+
+
+def _explain_zero(who: str, present: str, *, is_ignored: bool) -> str:
+    fact = f"{who} has {present} points in Moodle, but had 0 in the last import file"
+    if is_ignored:
+        return f"{fact}. Moodle 5.3 has ignored that 0, so {TABLE} replaces these points"
+    return f"{fact}. Unless a person has entered these points, Moodle 5.3 has ignored that 0"
+
+
+def _read_cells(row: Row, columns: Columns) -> list[str]:
+    """Return the grade and any comment, as `Gradebook.claim_row` compares them."""
+    comments = [] if columns.feedback is None else [_normalize_comment(row[columns.feedback])]
+    return [normalize_grade(row[columns.grade]), *comments]
 
 
 def _describe(row: Row, columns: Columns, grade: Grade) -> str:

@@ -15,11 +15,13 @@ from cluster.teaching.scoring.points.grades import DECIMALS
 
 
 def adopt_scale(assignment: Assignment, listed: ClassList) -> Assignment:
-    """Return the assignment with the platform's maximum as `out_of`, or with a doubt about that key.
+    """Return the assignment with the platform's maximum as `out_of`, or with a doubt about its column.
 
     Scaling the whole grading, and not only the import file, keeps the feedback equal to the grade.
     """
     is_canvas = listed.platform == "canvas"
+    if is_canvas and (missing := canvas_import.ask_about_column(listed, assignment.title)):
+        return assignment.with_warnings(missing)
     maximum = (
         canvas_import.read_maximum(listed, assignment.title)
         if is_canvas

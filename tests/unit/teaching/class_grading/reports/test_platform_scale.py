@@ -58,3 +58,19 @@ def test_an_unknown_maximum_is_a_doubt_until_it_is_stated(run):
     ran, points = run("")
     assert (ran.exit_code, points, "`out_of`" in ran.stderr) == (78, None, True)
     assert run("", "out_of: 10")[1] == "5"
+
+
+@pytest.mark.parametrize(
+    ("answer", "column", "imported"),
+    [("title: Homework 1", "Homework 1 (7)", "50"), ('confirmed: ["new column task"]', "task", "1")],
+)
+def test_a_column_is_added_to_canvas_only_after_a_yes(command, tmp_path, answer, column, imported):
+    gradebook = (LISTS["canvas.csv"] % 100).replace("task", "Homework 1")
+    files = {"task/Checks.java": TESTS, "task/solution/Bank.java": FULL, "class/Ann Lee/Bank.java": HALF}
+    made(tmp_path, **files, **{"list.csv": gradebook})
+    table = tmp_path / "task-results/canvas.csv"
+    ran = command("task", "class/Ann Lee", "--grades", "list.csv")
+    assert (ran.exit_code, table.exists(), "`Homework 1 (7)`" in ran.stderr) == (78, False, True)
+    made(tmp_path, **{"task/assignment.yml": answer})
+    assert command("task", "class/Ann Lee", "--grades", "list.csv").exit_code == 0
+    assert (rows(table)[0][-1], rows(table)[-1][-1]) == (column, imported)
