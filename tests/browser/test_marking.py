@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.gradebook import LineCommentAsked, MarksAsked
+from cluster.api.gradebook import AdjustmentsAsked, LineCommentAsked, MarksAsked
 from cluster.cli.exercises.version_options import read_kept_files
 from cluster.client import Client
 from cluster.client.exercises import StudentClient
@@ -179,19 +179,25 @@ def test_a_marker_loses_nothing_and_is_told_of_another_marker_and_another_attemp
     page.wait_for("#rules", "75 of 100 points")
     assert page.texts("#line-comments p") == ["Mine", "Theirs"]
 
-    submit(group, "ann", CARELESS)
+    submit(group, "ann", f"// A new first line\n{CARELESS}")
     page.click("Remove this comment")
     page.click("Save and next unmarked")
     page.wait_for("#advice", "Attempt 2 counts, so marks on this one give no points.")
     assert page.texts("#line-comments p") == ["Theirs"]
     page.click("Show attempt 2")
     page.wait_for("#advice", "Attempt 1 was marked, but attempt 2 counts now.")
-    assert page.violations() == []
+    assert (page.violations(), "Unmarked; so far 56 of 100" in page.text("#rules")) == ([], True)
     page.click("Copy its marks")
     page.wait_for("#marking", "Not saved")
-    assert page.texts("#line-comments p") == ["Theirs"]
+    assert (page.texts("#line-comments .link"), page.texts("#line-comments p")) == (
+        ["Account.java:2"],
+        ["Theirs"],
+    )
     page.click("All students")
     page.until(lambda: page.column("Grade")[:1] == ["61 / 100"], "leaving has saved the marks")
+    group.client.exercises.adjust(group.exercise, group.students["bob"].number, AdjustmentsAsked(points=50))
+    page.click("Bob Kim")
+    page.wait_for("#advice", "Manual points")
 
 
 def give_marks(group, student, *comments, **points):
@@ -199,6 +205,7 @@ def give_marks(group, student, *comments, **points):
     group.client.exercises.mark(group.exercise, group.students[student].number, 1, asked)
 
 
+@pytest.mark.lengthy
 def test_the_editor_renames_swaps_and_removes_marked_parts_and_only_a_removal_asks(browser, url, folder):
     version = Client(url.rstrip("/")).prepare_exercise(folder)[0]
     group = Class.create(url, keep_folder(version, read_kept_files(folder, has_options=False)), NAMES)

@@ -201,6 +201,7 @@ EXERCISES = [
     Row("/v1/student/course", present("member"), 200, (), '"student":"m1"'),
     Row("/v1/student/course", AS_STUDENT, 401, (PROBLEM,)),
     Row(f"{COURSE}/copies", put(COPY), 409, (PROBLEM,)),
+    *(Row(f"{ONE}/{route}?students=x", AS_ANN, 400, (PROBLEM,)) for route in ("students", "comments")),
     *(Row(f"{path}?export=2", AS_ANN, 400, (PROBLEM,), "export=2") for path in (COURSE, f"{ONE}/gradebook")),
     Row(
         f"{ONE}/students/{{student}}/attempts/1/marks",

@@ -144,7 +144,7 @@ def _overview(grades: Sequence[Grade]) -> Iterator[list[Cell]]:
         *keys,
         *(f"Points: {name}" for name in parts),
         *(["Before marking"] if manual else []),
-        *(f"Points: {name}" for name in manual),
+        *(f"Points: {name}{' (marked)' if name in parts else ''}" for name in manual),
     ]
     for grade in grades:
         student = grade.submission.student

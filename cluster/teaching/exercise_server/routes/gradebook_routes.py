@@ -72,7 +72,9 @@ class GradebookRoutes(Endpoints):
         await call.on_exercise(exercise, enrol)
         return await call.on_exercise(exercise, _list, is_reading=True)
 
-    @exercise_route("GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, query=_SELECTING)
+    @exercise_route(
+        "GET", STUDENTS, "listStudents", StudentList, to=TEACHERS, errors=(400,), query=_SELECTING
+    )
     def list_students(self, scope: Scope) -> Rendering:
         """List the students with their grades."""
         return _list(scope)
@@ -158,7 +160,9 @@ class GradebookRoutes(Endpoints):
         found = _detail(scope, student).student
         return MarkedAttempt(marks, found, warn_of_marks(found, number, asked))
 
-    @exercise_route("GET", COMMENTS, "listComments", CommentList, to=TEACHERS, query=_SELECTING)
+    @exercise_route(
+        "GET", COMMENTS, "listComments", CommentList, to=TEACHERS, errors=(400,), query=_SELECTING
+    )
     def show_comments(self, scope: Scope) -> CommentList:
         """List earlier line comments."""
         return list_comments(scope)

@@ -104,6 +104,12 @@ def test_feedback_says_that_the_sum_of_the_parts_is_scaled():
     assert "    The sum is scaled from 5 to 100 points." in list_feedback(create_grade(STYLE, out_of=100))
 
 
+def test_a_marked_part_with_the_name_of_a_computed_part_has_a_heading_of_its_own(tmp_path):
+    write_results(tmp_path, "Task", [create_grade(STYLE, manual={"Style": 5.0})], None, Dialect())
+    (row,) = csv.DictReader((tmp_path / "results.csv").read_text("utf-8-sig").splitlines())
+    assert (row["Points: Style"], row["Points: Style (marked)"]) == ("1.5", "")
+
+
 def test_a_grade_with_parts_that_a_person_marks_is_never_written_as_final(tmp_path):
     grade = create_grade(STYLE, manual={"Design": 30.0}, out_of=100)
     (tmp_path / "class.csv").write_text("earlier")
