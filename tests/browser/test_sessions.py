@@ -16,7 +16,7 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.authors import AuthorPage
 from tests.browser.conftest import HOST_NAME, start_chrome
-from tests.browser.other_browsers import open_firefox, serve_proxy
+from tests.browser.other_browsers import open_firefox, open_webkit, serve_proxy
 from tests.browser.pages import ExercisePage, View, clear_storage
 from tests.browser.students import Class
 
@@ -183,6 +183,22 @@ def test_no_copy_of_a_students_page_outlasts_a_sign_out(launch, group):
         wait_until_signed_out(browser)
         browser.get(link_course(group))
         View(browser).get("#exercises")
+
+
+@pytest.mark.lengthy
+def test_a_page_from_the_back_forward_cache_ends_too(cluster, group, tmp_path):
+    """Only WebKit keeps a page with `Cache-Control: no-store` in that cache."""
+    with serve_proxy({HOST_NAME: cluster.http_port}) as port, open_webkit(tmp_path, port) as browser:
+        browser.get(link_course(group))
+        browser.execute_script("addEventListener('pageshow', e => sessionStorage.cached = e.persisted, true)")
+        View(browser).click("Twice")
+        ExercisePage(browser).get("#submit")
+        View(browser).click("Sign out")
+        wait_until_signed_out(browser)
+        browser.execute_script("history.back()")
+        View(browser).until(lambda: "/courses/" in browser.current_url, "the course's page is back")
+        wait_until_signed_out(browser)
+        assert browser.execute_script("return sessionStorage.cached") == "true"
 
 
 @pytest.mark.lengthy
