@@ -65,7 +65,9 @@ def test_submit_reports_a_loop_early_and_names_only_the_line_of_a_visible_test(u
     result = run(
         "submit", Link(url, exercise.id, student.credential), made(tmp_path / "ann", **{"Main.java": LOOP})
     )
-    assert "A test has reached its time limit" in result.stderr
+    if kind != "units":  # a timeout beside hidden unit tests is secret, and the other job has only one test
+        assert "A test has reached its time limit" in result.stderr
+    assert result.stdout.count("time limit (") == 1, "the hidden test has only failed"
     assert set(re.findall(r"\w+\.java:\d+", result.output)) == {"Main.java:4"}
     assert "    at Main.java:4" in result.stdout
     tests = client.exercises.attempt(exercise.id, student.number, 1).result.tests

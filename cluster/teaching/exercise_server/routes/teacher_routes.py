@@ -111,7 +111,8 @@ class Publisher(Endpoints):
         published = await call.with_current_grades(prepare)
         if not asked.dry_run:
             self._catalog.put(published.id, published.version, loaded)
-            self._queue.wake()  # for the regrade that the publication may have prepared
+            if published.outdated:  # the publication may have prepared their regrade
+                self._queue.wake()
         return published
 
     async def _find_same_tests(self, call: TeacherCall, name: str, loaded: LoadedVersion) -> set[int]:
