@@ -25,7 +25,10 @@ const countAttempts = ({ attempts, refused }) => attempts - (refused ?? 0);
 
 /** @satisfies {Record<string, Filter>} */
 export const FILTERS = {
-  idle: { name: "Not started", accepts: ({ attempts, unsubmitted, grade }) => !attempts && !unsubmitted && !grade },
+  idle: {
+    name: "Not started",
+    accepts: ({ attempts, unsubmitted, grade }) => !attempts && !unsubmitted && !grade,
+  },
   unsubmitted: { name: "With an unsubmitted draft", accepts: ({ unsubmitted }) => Boolean(unsubmitted) },
   doubtful: { name: "In doubt", accepts: ({ doubts }) => Boolean(doubts) },
   unmarked: { name: "Unmarked", accepts: ({ unmarked }) => Boolean(unmarked) },

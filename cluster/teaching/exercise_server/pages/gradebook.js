@@ -228,7 +228,8 @@ export class GradebookScreen {
     const action =
       state === "applying" ? "" : button({}, () => this.#reviewRegrade(), "Show who gains and loses");
     const held = this.#rows.filter((row) => row.awaits_regrade).length;
-    const waiting = held > 0 && state !== "applying" && `Exports leave out ${count(held, "grade")} until you decide.`;
+    const waiting =
+      held > 0 && state !== "applying" && `Exports leave out ${count(held, "grade")} until you decide.`;
     redraw(this.#regrade, el("span", {}, [text, waiting].filter(Boolean).join(" ")), action);
   }
 

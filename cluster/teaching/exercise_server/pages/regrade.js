@@ -22,13 +22,25 @@ const KINDS = {
 };
 
 /** Select the gateway's preview for the chosen option.
- * @type {(student: RegradedStudent, keepHigher: boolean) => {student: RegradedStudent, kind: keyof KINDS, after: StudentGrade | null, change: number, remark?: string}} */
+ * @type {(student: RegradedStudent, keepHigher: boolean) => {student: RegradedStudent, kind: keyof typeof KINDS, after: StudentGrade | null, change: number, remark?: string}} */
 function selectOutcome(student, keepHigher) {
   const { after, effect, change, remark } = keepHigher
-    ? { after: student.after_kept, effect: student.effect_kept, change: student.change_kept, remark: student.remark_kept }
+    ? {
+        after: student.after_kept,
+        effect: student.effect_kept,
+        change: student.change_kept,
+        remark: student.remark_kept,
+      }
     : student;
-  if (student.failure) return { student, kind: "failed", after, change: 0, remark: `not regraded: ${student.failure}` };
-  return { student, kind: remark ? (after ? "graded" : "ungraded") : effect, after, change: change ?? 0, remark };
+  if (student.failure)
+    return { student, kind: "failed", after, change: 0, remark: `not regraded: ${student.failure}` };
+  return {
+    student,
+    kind: remark ? (after ? "graded" : "ungraded") : effect,
+    after,
+    change: change ?? 0,
+    remark,
+  };
 }
 
 /** @type {(students: RegradedStudent[], keepHigher: boolean, withCourses: boolean) => (HTMLElement | string)[]} */
@@ -43,7 +55,11 @@ function drawPreview(students, keepHigher, withCourses) {
     const cell = remark
       ? el("td", { class: kind !== "graded" && "warn" }, capitalize(remark))
       : el("td", { class: `number ${colour}` }, sign + formatPoints(Math.abs(change)));
-    return { ...student, facts: [student.id, withCourses && student.course_name], cells: [drawShare(after), cell] };
+    return {
+      ...student,
+      facts: [student.id, withCourses && student.course_name],
+      cells: [drawShare(after), cell],
+    };
   });
   const summary = Object.entries(KINDS).flatMap(([kind, heading], index) => {
     const size = select(kind).length;
@@ -113,7 +129,11 @@ export async function reviewRegrade({ root, gateway }, place, withCourses) {
   const again = button({ hidden: true }, () => follow(true), "Run all attempts again");
   const restore = button(
     { hidden: true },
-    () => decide("PATCH", "The higher points were restored.", { version: regrade?.version, restore_higher: true }),
+    () =>
+      decide("PATCH", "The higher points were restored.", {
+        version: regrade?.version,
+        restore_higher: true,
+      }),
     "Restore the higher points",
   );
   const apply = button({ class: "primary", hidden: true }, confirm, "Apply");

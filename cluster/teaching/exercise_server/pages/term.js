@@ -89,7 +89,11 @@ export class TermScreen {
     redraw(
       this.#summary,
       el("h2", {}, "Exercises, with mean points"),
-      el("ul", { id: "rates" }, ...exercises.map((exercise, index) => this.#drawExercise(exercise, index, term.means[index]))),
+      el(
+        "ul",
+        { id: "rates" },
+        ...exercises.map((exercise, index) => this.#drawExercise(exercise, index, term.means[index])),
+      ),
       exercises.length ? "" : el("p", { class: "nothing" }, "There are no exercises yet."),
     );
   }

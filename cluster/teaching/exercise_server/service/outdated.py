@@ -35,7 +35,7 @@ def prepare_regrade(engine: Engine, tenant: str, selection: Selection, version: 
 
 def read_outdated(execute: Execute, standings: Iterable[Standing]) -> dict[int, Outdated]:
     """Return the state of each outdated grade of these students, by their numbers."""
-    by_number = {each.student.id: each for each in standings if each.attempts}
+    by_number = {each.student.id: each for each in standings}
     groups: defaultdict[tuple[str, int], list[int]] = defaultdict(list)
     for number, standing in by_number.items():
         groups[standing.student.exercise, standing.version.number].append(number)
