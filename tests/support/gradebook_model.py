@@ -1,7 +1,7 @@
 """A small model of one sealed exam, as the oracle of the gradebook's stateful property test.
 
-The model shares no code with the gateway. It knows parts by numbers, so a rename can't affect it. An *edition*
-is one form of the four tests; each correction of a test makes a new edition.
+The model shares no code with the gateway. It knows parts by numbers, so a rename can't affect it.
+An *edition* is one form of the four tests; each correction of a test makes a new edition.
 """
 
 from dataclasses import dataclass, field
