@@ -94,9 +94,13 @@ class Publisher(Endpoints):
 
         def store(source: Transaction, earlier: ExerciseRecord | None) -> Exercise:
             check_earlier(earlier)
+            dated = asked
+            if earlier and asked.rules.release:
+                rules = date_release(earlier.rules, asked.rules, source.now)
+                dated = msgspec.structs.replace(asked, rules=rules)
             with open_change(source, find_extent(source.execute, earlier or first, asked)) as target:
                 before = _begin_change(target.engine, earlier) if earlier else None
-                record, course, parts = store_publication(target.engine, earlier, new, asked, target.now)
+                record, course, parts = store_publication(target.engine, earlier, new, dated, target.now)
                 scope = Scope(target.engine, call, target.now, record, None)
                 exercise = describe_change(
                     scope, before, course.id if course else "", list_overrides(asked.rules)

@@ -88,7 +88,7 @@ def test_a_publication_misses_a_release_only_where_students_have_none(world):
     assert warns(publish_exam(world, sealed=True), "No release time is set for Spring")
 
 
-@pytest.mark.parametrize("opening", ["release", "past release", "closing"])
+@pytest.mark.parametrize("opening", ["release", "past release", "publication", "closing"])
 def test_a_students_history_begins_with_the_released_grade(world, opening):
     early = {"release": world.format_time(0), "deadline": world.format_time(DAY)}
     publish_exam(world, rules=early if opening == "closing" else {}, sealed=True, manual=PARTS)
@@ -99,6 +99,8 @@ def test_a_students_history_begins_with_the_released_grade(world, opening):
     world.wait(2)
     if opening == "closing":
         world.ask("PATCH", "", {"closed": True})
+    elif opening == "publication":
+        publish_exam(world, rules={"release": world.format_time(-DAY)}, sealed=True, manual=PARTS)
     else:
         release(world, -DAY if opening == "past release" else 0)
     world.wait(2)
