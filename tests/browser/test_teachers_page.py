@@ -9,6 +9,7 @@ import uuid
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote
 
+import attrs
 import pytest
 from selenium.webdriver.common.keys import Keys
 
@@ -113,6 +114,25 @@ def test_a_regrade_shows_who_gains_and_loses_before_it_changes_grades(browser, u
     page.click("Keep the old points")
     page.until(lambda: not page.text("#outdated"), "the old points stand")
     assert (page.column("Grade")[::2], page.column("Remarks")) == (["2 / 2"] * 2, ["kept", "manual", ""])
+
+
+@pytest.mark.lengthy
+def test_the_total_waits_for_a_regrade_whose_preview_names_the_missing_marks(browser, url):
+    group = Class.create(url)
+    group.submit("ann", RIGHT)
+    version = build_wrong_version()
+    group.client.exercises.publish(group.name, version)
+    page = TeacherPage.open(browser, url, group.client.courses.open(group.course).credential)
+    page.wait_for("tbody", "to regrade")
+    assert page.texts("td.total") == ["0", "0", "\u2013"]
+
+    assignment = version.rubric.assignment.with_settings(manual={"Design": 2.0})
+    rubric = attrs.evolve(version.rubric, assignment=assignment)
+    group.client.exercises.publish(group.name, attrs.evolve(version, rubric=rubric))
+    page = group.open(browser)
+    page.click("Show who gains and loses")
+    page.wait_for("#effects", "Higher: 0 students. Lower: 0. Unchanged: 0. Without a grade afterwards: 1.")
+    assert (page.texts("#regrade td")[:2], page.violations()) == (["\u2013"] * 2, [])
 
 
 def test_late_work_and_an_extension_reach_the_students_pages(browser, url):
