@@ -50,7 +50,7 @@ class _Entry(NamedTuple):
     """A command, as far as it is known without importing it: all commands together take a second.
 
     Attributes:
-        module: below `cluster.cli`; empty for this one.
+        module: the one that defines it; empty for this one.
         systems: the operating systems on which it works; None for all.
     """
 
@@ -61,53 +61,62 @@ class _Entry(NamedTuple):
 
 HELP_SECTIONS = {
     "Run and grade programs": {
-        "run": _Entry("run", "Compile and run Java source files on the cluster."),
-        "test": _Entry("testing.command", "Run the tests of a project on the cluster."),
-        "grade": _Entry("grade", "Grade submissions with the tests in the folder ASSIGNMENT."),
-        "runtimes": _Entry("status", "Show the JDKs and libraries that programs can use."),
-        "mcp": _Entry("mcp", "Let an assistant run Java on the cluster."),
+        "run": _Entry("cluster.cli.run", "Compile and run Java source files on the cluster."),
+        "test": _Entry("cluster.cli.testing.command", "Run the tests of a project on the cluster."),
+        "grade": _Entry(
+            "cluster.teaching.cli.grade", "Grade submissions with the tests in the folder ASSIGNMENT."
+        ),
+        "runtimes": _Entry("cluster.cli.status", "Show the JDKs and libraries that programs can use."),
+        "mcp": _Entry("cluster.cli.mcp", "Let an assistant run Java on the cluster."),
     },
     "Publish and solve exercises": {
-        "new": _Entry("new", "Write a small exercise that you can change and publish."),
+        "new": _Entry("cluster.teaching.cli.new", "Write a small exercise that you can change and publish."),
         "publish": _Entry(
-            "exercises.publish",
+            "cluster.teaching.cli.exercises.publish",
             "Publish ASSIGNMENT as an exercise, so that students get their result at once.",
         ),
-        "exercises": _Entry("exercises.teacher", "Manage published exercises."),
-        "courses": _Entry("exercises.courses", "Manage courses: the students and the exercises of a term."),
+        "exercises": _Entry("cluster.teaching.cli.exercises.teacher", "Manage published exercises."),
+        "courses": _Entry(
+            "cluster.teaching.cli.exercises.courses",
+            "Manage courses: the students and the exercises of a term.",
+        ),
         "submit": _Entry(
-            "exercises.submit",
+            "cluster.teaching.cli.exercises.submit",
             "Submit the project in FOLDER, one source or an archive to the exercise at LINK, and "
             "print the result.",
         ),
     },
     "Manage a cluster on this host": {
-        "up": _Entry("up", "Start a cluster on this host.", LINUX),
+        "up": _Entry("cluster.cli.up", "Start a cluster on this host.", LINUX),
         "status": _Entry(
-            "status",
+            "cluster.cli.status",
             "Show every node's process, state and faults, the cluster's health, and long and waiting jobs.",
         ),
-        "logs": _Entry("status", "Print the end of a node's log."),
-        "kill": _Entry("cluster", "Kill a node of the local cluster, or send it another signal.", LINUX),
-        "start": _Entry("cluster", "Start stopped nodes of the local cluster.", LINUX),
-        "down": _Entry("cluster", "Stop the cluster on this host.", LINUX),
-        "install-jdk": _Entry("install_jdk", "Install a JDK on this host.", LINUX),
-        "doctor": _Entry("doctor", "Check whether this host can run a cluster.", LINUX),
+        "logs": _Entry("cluster.cli.status", "Print the end of a node's log."),
+        "kill": _Entry(
+            "cluster.cli.cluster", "Kill a node of the local cluster, or send it another signal.", LINUX
+        ),
+        "start": _Entry("cluster.cli.cluster", "Start stopped nodes of the local cluster.", LINUX),
+        "down": _Entry("cluster.cli.cluster", "Stop the cluster on this host.", LINUX),
+        "install-jdk": _Entry("cluster.cli.install_jdk", "Install a JDK on this host.", LINUX),
+        "doctor": _Entry("cluster.cli.doctor", "Check whether this host can run a cluster.", LINUX),
     },
     "Operate production nodes": {
         "init": _Entry("", "Make the files that a node needs for its first start.", LINUX),
         "check-config": _Entry("", "Check a node.yml, and print every problem."),
         "node": _Entry("", "Run one node in the foreground.", LINUX),
-        "keys": _Entry("keys", "Make, list and revoke the tokens of a gateway's clients.", POSIX),
-        "drain": _Entry("drain", "Let a node finish its jobs, and take no more.", POSIX),
-        "voters": _Entry("voters", "Show the peers that vote, or change them.", POSIX),
-        "backup": _Entry("backup", "Copy a gateway's jobs, uploads and exercises to a file.", LINUX),
-        "restore": _Entry("backup", "Replace a stopped gateway's job store by a backup.", LINUX),
+        "keys": _Entry("cluster.cli.keys", "Make, list and revoke the tokens of a gateway's clients.", POSIX),
+        "drain": _Entry("cluster.cli.drain", "Let a node finish its jobs, and take no more.", POSIX),
+        "voters": _Entry("cluster.cli.voters", "Show the peers that vote, or change them.", POSIX),
+        "backup": _Entry(
+            "cluster.cli.backup", "Copy a gateway's jobs, uploads and exercises to a file.", LINUX
+        ),
+        "restore": _Entry("cluster.cli.backup", "Replace a stopped gateway's job store by a backup.", LINUX),
     },
     "Other commands": {
         "help": _Entry("", "Show the options and examples of a command."),
-        "completion": _Entry("status", "Print a script that completes commands in a shell."),
-        "schema": _Entry("schema", "Print the JSON Schema of assignment.yml or node.yml."),
+        "completion": _Entry("cluster.cli.status", "Print a script that completes commands in a shell."),
+        "schema": _Entry("cluster.cli.schema", "Print the JSON Schema of assignment.yml or node.yml."),
         "version": _Entry("", "Print the version of this software and of its protocol."),
     },
 }
@@ -115,10 +124,10 @@ HELP_SECTIONS = {
 
 RARE_COMMANDS = {
     "To benchmark and test a cluster": {
-        **dict.fromkeys(("bench", "soak"), _Entry("bench", systems=LINUX)),
-        **dict.fromkeys(("drill", "capacity", "pressure"), _Entry("drill", systems=LINUX)),
+        **dict.fromkeys(("bench", "soak"), _Entry("cluster.cli.bench", systems=LINUX)),
+        **dict.fromkeys(("drill", "capacity", "pressure"), _Entry("cluster.cli.drill", systems=LINUX)),
     },
-    "For the Helm chart": {"kubernetes": _Entry("kubernetes", systems=LINUX)},
+    "For the Helm chart": {"kubernetes": _Entry("cluster.cli.kubernetes", systems=LINUX)},
 }
 """The commands that `--help` only names."""
 
@@ -147,7 +156,7 @@ class Commands(Group):
         if not entry.module:
             return super().load_command(ctx, name)
         gc.set_threshold(GC_THRESHOLD)
-        defined = vars(importlib.import_module(f"{__name__}.{entry.module}")).values()
+        defined = vars(importlib.import_module(entry.module)).values()
         return next(each for each in defined if isinstance(each, click.Command) and each.name == name)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:

@@ -10,9 +10,12 @@ from typing import Any
 import click
 import msgspec
 
-from cluster.api.exercises import STUDENTS_MAX
 from cluster.cli.options import gateway_option
 from cluster.local.cluster import PEERS_MAX
+from cluster.teaching.api.exercises import STUDENTS_MAX
+from cluster.teaching.rehearsal import rehearsal
+from cluster.teaching.rehearsal.report import format_page as format_exam
+from cluster.teaching.rehearsal.scenes import Plan
 from cluster.tools.bench import (
     assist,
     calls,
@@ -29,9 +32,6 @@ from cluster.tools.bench import (
     survival,
     workloads,
 )
-from cluster.tools.bench.exam import rehearsal
-from cluster.tools.bench.exam.report import format_page as format_exam
-from cluster.tools.bench.exam.scenes import Plan
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import format_json
 

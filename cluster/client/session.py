@@ -28,10 +28,10 @@ from cluster.client.retry import LONG_RETRY, Gateways, Retry
 from cluster.client.sender import Sender
 
 if TYPE_CHECKING:
-    from cluster.client.courses import Courses
     from cluster.client.dialogue import Dialogue
-    from cluster.client.exercises import Exercises
     from cluster.teaching.assignments.folder import Assignment
+    from cluster.teaching.client.courses import Courses
+    from cluster.teaching.client.exercises import Exercises
     from cluster.teaching.scoring.model.submission import Submission
     from cluster.teaching.scoring.points.grades import Grade
     from cluster.teaching.scoring.published.version import Version
@@ -242,14 +242,14 @@ class Client:
     @property
     def exercises(self) -> Exercises:
         """The tenant's published exercises."""
-        from cluster.client.exercises import Exercises  # other calls don't need it
+        from cluster.teaching.client.exercises import Exercises  # other calls don't need it
 
         return Exercises(self._send, self._calls)
 
     @property
     def courses(self) -> Courses:
         """The tenant's courses."""
-        from cluster.client.courses import Courses  # other calls don't need it
+        from cluster.teaching.client.courses import Courses  # other calls don't need it
 
         return Courses(self._send, self._calls)
 

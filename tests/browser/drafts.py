@@ -5,9 +5,9 @@ import uuid
 import attrs
 import urllib3
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link
 from cluster.teaching.scoring.published.version import PublicFile
 from tests.support.exercise_world import build_version
 

@@ -19,10 +19,10 @@ from pathlib import Path
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.api.gradebook import AdjustmentsAsked
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.api.gradebook import AdjustmentsAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from frontend import bundle
 from tests.browser.authors import AuthorPage
 from tests.browser.conftest import start_chrome

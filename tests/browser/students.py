@@ -6,9 +6,9 @@ import uuid
 
 import attrs
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.browser.pages import TeacherPage
 from tests.support.exercise_world import build_version
 

@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.authoring import Folder
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.teaching.api.authoring import Folder
+from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from cluster.teaching.scoring.templates import read_template
 from frontend import bundle

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.api.gradebook import AdjustmentsAsked, CourseRulesAsked
 from cluster.teaching import exercise_server, scoring
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.api.gradebook import AdjustmentsAsked, CourseRulesAsked
 from tests.browser.authors import AuthorPage
 from tests.browser.pages import ExercisePage, View
 from tests.browser.students import RIGHT, Class

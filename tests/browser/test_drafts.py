@@ -8,8 +8,8 @@ from urllib.parse import quote
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import RulesAsked
-from cluster.client.exercises import StudentClient
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import StudentClient
 from tests.browser.conftest import REBOUND
 from tests.browser.drafts import (
     Student,

@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
-from cluster.api.gradebook import AdjustmentsAsked, CourseRulesAsked, MarksAsked
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.api.gradebook import AdjustmentsAsked, CourseRulesAsked, MarksAsked
 from tests.browser.accessibility import Listener, list_barriers
 from tests.browser.pages import ExercisePage, resize
 from tests.browser.students import CONSTANT, Class

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.browser.accessibility import list_barriers
 from tests.browser.authors import AuthorPage
 from tests.browser.conftest import TOOL

@@ -14,9 +14,9 @@ import attrs
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.client.exercises import Link
 from cluster.teaching.scoring.published.version import PublicFile
 from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, View, resize

@@ -9,8 +9,8 @@ import pytest
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from tests.browser.pages import ExercisePage, Playground, View, enter_frame, fragment_of, resize
 from tests.browser.stepping import Steps
 from tests.support.exercise_world import build_version

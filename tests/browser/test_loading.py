@@ -18,8 +18,8 @@ import pytest
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from frontend import bundle
 from tests.browser.pages import ExercisePage, Playground, View, list_errors
 from tests.support.exercise_world import build_version

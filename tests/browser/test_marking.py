@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.gradebook import AdjustmentsAsked, LineCommentAsked, MarksAsked
-from cluster.cli.exercises.version_options import read_kept_files
 from cluster.client import Client
-from cluster.client.exercises import StudentClient
+from cluster.teaching.api.gradebook import AdjustmentsAsked, LineCommentAsked, MarksAsked
+from cluster.teaching.cli.exercises.version_options import read_kept_files
+from cluster.teaching.client.exercises import StudentClient
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.browser.authors import AuthorPage
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize

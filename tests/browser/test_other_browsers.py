@@ -7,8 +7,8 @@ import uuid
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
+from cluster.teaching.api.exercises import Enrolment
 from tests.browser.conftest import HOST_NAME
 from tests.browser.other_browsers import open_firefox, open_webkit, serve_proxy
 from tests.browser.pages import Dashboard, ExercisePage, Playground, TeacherPage, View

@@ -10,16 +10,16 @@ import msgspec
 import pytest
 from selenium.webdriver import Keys
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
-from cluster.client.exercises import Link
 from cluster.gateway.routes.assets import read_pages
-from cluster.tools.bench.exam import calls, drafts, editor, runs
-from cluster.tools.bench.exam import page as simulated
-from cluster.tools.bench.exam.browser import Browser, Site, WebSocket
-from cluster.tools.bench.exam.material import Material, Mistake
-from cluster.tools.bench.exam.rehearsal import publish_temporarily
-from cluster.tools.bench.exam.tally import Step, Tally
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link
+from cluster.teaching.rehearsal import calls, drafts, editor, runs
+from cluster.teaching.rehearsal import page as simulated
+from cluster.teaching.rehearsal.browser import Browser, Site, WebSocket
+from cluster.teaching.rehearsal.material import Material, Mistake
+from cluster.teaching.rehearsal.rehearsal import publish_temporarily
+from cluster.teaching.rehearsal.tally import Step, Tally
 from tests.browser.pages import ExercisePage
 from tests.support.exercise_world import build_version
 

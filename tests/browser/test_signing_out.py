@@ -7,8 +7,8 @@ import json
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment
 from cluster.config.tokens import Token, digest_of, new_token, render
+from cluster.teaching.api.exercises import Enrolment
 from frontend import bundle
 from tests.browser.accessibility import list_barriers
 from tests.browser.authors import AuthorPage

@@ -12,9 +12,9 @@ from pathlib import Path
 import attrs
 import pytest
 
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link
 from tests.browser.pages import ExercisePage, list_errors, resize
 from tests.browser.students import Class
 from tests.support.exercise_world import build_version

@@ -13,10 +13,10 @@ import attrs
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import Enrolment, RulesChange
-from cluster.api.gradebook import AdjustmentsAsked
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import Enrolment, RulesChange
+from cluster.teaching.api.gradebook import AdjustmentsAsked
+from cluster.teaching.client.exercises import Link
 from tests.browser.conftest import REBOUND, TOOL
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.browser.students import CONSTANT, FORMULA, HOSTILE, NAMES, RIGHT, SQUARE, Class, submit

@@ -8,9 +8,9 @@ from urllib.parse import quote
 import pytest
 from selenium.webdriver.common.keys import Keys
 
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link
 from tests.browser.desktop import ShownWindow
 from tests.browser.pages import ExercisePage, Playground
 from tests.browser.stepping import Steps

@@ -11,10 +11,10 @@ from typing import Any
 import cluster.client
 from cluster import errors
 from cluster.client import Client, ProgramParts, Retry, calls, cli_requests, encoding
-from cluster.client.courses import Courses
 from cluster.client.dialogue import Dialogue
 from cluster.client.exercises import Exercises, Link, StudentClient
 from cluster.client.on_twisted import TwistedClient
+from cluster.teaching.client.courses import Courses
 from tests.documentation.markdown import GENERATED, REGENERATE, format_table, read_docstrings, to_prose
 from tests.releases.public_modules import PUBLIC_MODULES
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from cluster.api.authoring import SettingsChange
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import SettingsChange
 from cluster.teaching.authoring.settings_text import change_settings
 from cluster.teaching.scoring.templates import KINDS, read_template
 from tests.fuzz.target import Target, require

@@ -10,13 +10,13 @@ from typing import Any
 import msgspec
 import yaml
 
-from cluster.api.exercises import Enrolments
-from cluster.api.exercises import Student as Enrolled
 from cluster.archives.spreadsheet import find_open_sheet
 from cluster.config import parse, tokens
 from cluster.core.record import Record
 from cluster.errors import ConfigError, StorageError
 from cluster.net.disk.state_file import RecordStore, StoredRecord
+from cluster.teaching.api.exercises import Enrolments
+from cluster.teaching.api.exercises import Student as Enrolled
 from cluster.teaching.class_grading.reports import canvas_import, moodle_import
 from cluster.teaching.class_grading.reports.gradebooks import Gradebook, ImportRecord, fill_plain_list
 from cluster.teaching.class_grading.students.class_list import read_class_list

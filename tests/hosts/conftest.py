@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from cluster.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from tests.hosts import promised_times
 from tests.hosts.fleet import HELLO, Fleet
 from tests.hosts.operations import MaintainedFleet

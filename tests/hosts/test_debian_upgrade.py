@@ -9,7 +9,7 @@ from contextlib import contextmanager
 import attrs
 import pytest
 
-from cluster.api.exercises import Enrolment
+from cluster.teaching.api.exercises import Enrolment
 from tests.hosts.faults import expect_recovery
 from tests.hosts.fleet import INVENTORY, PLAYBOOK_S, SLOW
 from tests.hosts.operations import MaintainedFleet, javacluster, javas

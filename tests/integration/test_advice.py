@@ -8,11 +8,11 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from cluster.api.exercises import Enrolment, RulesAsked, StudentProgram
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.projects.resolver import COMMAND_VARIABLE
+from cluster.teaching.api.exercises import Enrolment, RulesAsked, StudentProgram
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.advice import FARE, JUNIT, MONEY, PRINT, PROBLEMS, READ, method, program, unit
 from tests.support.checkstyle import needs_checkstyle
 from tests.support.grading_files import made

@@ -13,14 +13,14 @@ import pytest
 import urllib3
 from click.testing import CliRunner
 
-from cluster.api import authoring as api
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
+from cluster.teaching.api import authoring as api
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.teaching.authoring.folder_files import pack_folder, read_folder
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.exercise_server.store.exercises import read_version
 from cluster.teaching.scoring.published.version import decode_version, encode_version
 from cluster.teaching.scoring.templates import KINDS

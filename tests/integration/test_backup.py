@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from cluster.client import Client, Rejected, Uploaded
-from cluster.client.exercises import Link, StudentClient
 from cluster.gateway.store.backup import open_read_only
 from cluster.gateway.store.tables import count_contents
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support import postgres
 from tests.support.exercise_world import build_version

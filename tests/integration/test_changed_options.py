@@ -5,9 +5,9 @@ import json
 
 import pytest
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client, look
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import STEADY, Live, javacluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import LearningPlatform

@@ -7,11 +7,11 @@ from urllib.request import Request, urlopen
 import pytest
 from click.testing import CliRunner
 
-from cluster.api.exercises import RUN, RulesAsked
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import RUN, RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.grading_files import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"

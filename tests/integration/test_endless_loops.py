@@ -6,10 +6,10 @@ import uuid
 import pytest
 from click.testing import CliRunner
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.client.exercises import Link
 from tests.support.grading_files import made
 
 SOLUTION = """public class Main {

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client, Rejected
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import Live, eventually
 from tests.support.lti_platform import LearningPlatform
 from tests.support.postgres import needed, running

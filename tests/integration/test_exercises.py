@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from cluster.api.exercises import RulesAsked
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.grading_files import made
 from tests.support.names import make_unique_name
 

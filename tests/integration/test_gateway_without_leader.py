@@ -9,8 +9,8 @@ import psycopg
 import pytest
 import yaml
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
+from cluster.teaching.api.exercises import Enrolment
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
 from tests.support.database_proxy import HOST, relayed

@@ -3,7 +3,7 @@
 import json
 
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import eventually, javacluster, live_cluster
 from tests.support.exercise_world import build_version
 from tests.support.lti_platform import LearningPlatform

@@ -4,10 +4,10 @@ import uuid
 
 import pytest
 
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.grading_files import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"

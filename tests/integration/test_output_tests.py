@@ -5,10 +5,10 @@ import uuid
 
 import pytest
 
-from cluster.api.exercises import RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.scoring.feedback import feedback
 from tests.support.grading_files import made
 

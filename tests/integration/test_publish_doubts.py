@@ -6,10 +6,10 @@ import uuid
 import pytest
 from click.testing import CliRunner
 
-from cluster.api.exercises import Enrolment
 from cluster.cli import main
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.points.gate import Doubtful
 from tests.support.grading_files import made

@@ -17,13 +17,13 @@ import msgspec
 import psycopg
 import pytest
 
-from cluster.api.exercises import AttemptResult, AttemptSummary, Enrolment, SubmittedFiles
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.config import GatewaySettings
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
 from cluster.gateway.store.tenant_purge import NO_NODE
+from cluster.teaching.api.exercises import AttemptResult, AttemptSummary, Enrolment, SubmittedFiles
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.exercise_server.store import attempts, exercises, standings
 from tests.integration.live import Live, eventually
 from tests.releases.stores.record import configure_store

@@ -10,9 +10,9 @@ from click.testing import CliRunner
 
 from cluster.cli import bench, main
 from cluster.client import Client
-from cluster.tools.bench.exam import drafts, runs, scenes
-from cluster.tools.bench.exam.preparation import prepare
-from cluster.tools.bench.exam.rehearsal import publish_temporarily
+from cluster.teaching.rehearsal import drafts, runs, scenes
+from cluster.teaching.rehearsal.preparation import prepare
+from cluster.teaching.rehearsal.rehearsal import publish_temporarily
 from cluster.tools.bench.plain import write_files
 from tests.support.exercise_world import build_version
 

@@ -26,13 +26,13 @@ import attrs
 import pytest
 import yaml
 
-from cluster.api.authoring import Folder
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.config import tokens
 from cluster.config.tokens import Token, digest_of, new_token
 from cluster.gateway.callbacks.signatures import KEYS_MAX
+from cluster.teaching.api.authoring import Folder
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.exercise_server.service.credentials import Credential
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.integration.exercise_table import EXERCISES, STUDENTS_CREDENTIALS

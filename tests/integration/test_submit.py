@@ -8,12 +8,12 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from click.testing import CliRunner
 
-from cluster.api.exercises import Enrolment, RulesAsked
 from cluster.cli import main
-from cluster.cli.exercises import submit as command
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import Unavailable
+from cluster.teaching.api.exercises import Enrolment, RulesAsked
+from cluster.teaching.cli.exercises import submit as command
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.exercise_world import build_version
 from tests.support.grading_files import made
 

@@ -20,13 +20,13 @@ from cluster.cli import GC_THRESHOLD
 from cluster.client import Client
 from cluster.client.trust import CA_VARIABLE
 from cluster.local.processes import spawn, stop, wait_until
+from cluster.teaching.rehearsal import rehearsal
+from cluster.teaching.rehearsal.classroom import Target
+from cluster.teaching.rehearsal.figures import Audit
+from cluster.teaching.rehearsal.material import Material
+from cluster.teaching.rehearsal.report import format_page
+from cluster.teaching.rehearsal.scenes import Plan, Scene
 from cluster.tools.bench import assignment
-from cluster.tools.bench.exam import rehearsal
-from cluster.tools.bench.exam.classroom import Target
-from cluster.tools.bench.exam.figures import Audit
-from cluster.tools.bench.exam.material import Material
-from cluster.tools.bench.exam.report import format_page
-from cluster.tools.bench.exam.scenes import Plan, Scene
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.capacity import measure
 from tests.support.certificates import write_certificate

@@ -17,7 +17,7 @@ from pathlib import Path
 import msgspec
 import psycopg
 
-from cluster.api.exercises import AttemptResult, SubmittedFiles
+from cluster.teaching.api.exercises import AttemptResult, SubmittedFiles
 from cluster.teaching.exercise_server.store.attempts import StoredResults, encode_files
 from cluster.tools.bench.usage import cpu_seconds
 from tests.support import postgres

@@ -9,9 +9,9 @@ import tempfile
 import time
 from pathlib import Path
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
+from cluster.teaching.api.exercises import Enrolment
+from cluster.teaching.client.exercises import Link, StudentClient
 
 PAIRS = 40
 WARM_UP = 8

@@ -17,7 +17,7 @@ from click.testing import CliRunner
 from cluster.api.exercises import AttemptResult
 from cluster.cli import main
 from cluster.client import Client
-from cluster.migrations import exercise_versions
+from cluster.teaching.migrations import exercise_versions
 from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.published.concealment import conceal_failures
 from cluster.teaching.scoring.published.version import decode_version

@@ -21,8 +21,8 @@ from urllib.parse import quote
 
 import attrs
 
-from cluster.api.authoring import Folder
 from cluster.limits import MIB
+from cluster.teaching.api.authoring import Folder
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.support.exercise_world import build_version, describe_publication
 

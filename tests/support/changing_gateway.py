@@ -7,7 +7,6 @@ import pytest
 import yaml
 from click.testing import CliRunner
 
-from cluster.api.drafts import DRAFT
 from cluster.cli import main
 from cluster.config import load, tokens
 from cluster.gateway.auth.access import access_of
@@ -16,6 +15,7 @@ from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret
+from cluster.teaching.api.drafts import DRAFT
 from cluster.teaching.exercise_server.service.monitor import POLL_S
 from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
 from tests.support.fake_gateway import OWNER_TOKEN

@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 
 import attrs
 
-from cluster.api.exercises import (
+from cluster.teaching.api.exercises import (
     Adjustments,
     AttemptResult,
     AttemptSummary,
@@ -17,7 +17,7 @@ from cluster.api.exercises import (
     Rules,
     SubmittedFiles,
 )
-from cluster.api.gradebook import RegradeConfirmation
+from cluster.teaching.api.gradebook import RegradeConfirmation
 from cluster.teaching.exercise_server.store import (
     attempts,
     courses,

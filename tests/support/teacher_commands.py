@@ -9,10 +9,10 @@ from click.testing import CliRunner
 
 from cluster import client
 from cluster.cli import main
-from cluster.client.courses import Courses
 from cluster.client.encoding import decode_response
 from cluster.client.errors import Response
-from cluster.client.exercises import Exercises, Link
+from cluster.teaching.client.courses import Courses
+from cluster.teaching.client.exercises import Exercises, Link
 from tests.support.exercise_world import ExerciseWorld, build_version
 from tests.support.fake_gateway import header
 

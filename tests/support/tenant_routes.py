@@ -12,14 +12,14 @@ import attrs
 import msgspec
 import pytest
 
-from cluster.api.authoring import Folder
-from cluster.api.exercises import AttemptSummary, Rules, SubmittedFiles
-from cluster.api.gradebook import Invitation
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.events import RequestArrived
 from cluster.gateway.auth.access import access_of
 from cluster.gateway.compat.routes import INTERFACES
+from cluster.teaching.api.authoring import Folder
+from cluster.teaching.api.exercises import AttemptSummary, Rules, SubmittedFiles
+from cluster.teaching.api.gradebook import Invitation
 from cluster.teaching.exercise_server.service.credentials import (
     CourseCredential,
     Credential,

@@ -18,9 +18,9 @@ from pathlib import Path
 
 import msgspec
 
-from cluster.api import reader_messages as messages
 from cluster.errors import ClusterError
 from cluster.limits import MIB
+from cluster.teaching.api import reader_messages as messages
 from cluster.teaching.authoring.channel import Channel
 from cluster.teaching.authoring.seal import seal
 from cluster.teaching.scoring.files.folders import FolderTooLarge

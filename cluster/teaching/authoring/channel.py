@@ -7,8 +7,8 @@ from typing import BinaryIO
 
 import msgspec
 
-from cluster.api.reader_messages import Need, Outcome, Supply, Task, encode_message
 from cluster.child_pipes import read_frame
+from cluster.teaching.api.reader_messages import Need, Outcome, Supply, Task, encode_message
 
 
 class Channel:

@@ -9,12 +9,12 @@ from pathlib import Path
 import attrs
 import msgspec
 
-from cluster.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
-from cluster.api.exercises import PublicFile
-from cluster.api.reader_messages import CheckedFolder
 from cluster.errors import ClusterError, ConfigError
 from cluster.projects.named_paths import refuse_outside_paths
 from cluster.projects.resolver import refuse_maven
+from cluster.teaching.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
+from cluster.teaching.api.exercises import PublicFile
+from cluster.teaching.api.reader_messages import CheckedFolder
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import STATEMENTS, Statement, read_statement
 from cluster.teaching.authoring.channel import Channel

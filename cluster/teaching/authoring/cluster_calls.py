@@ -7,10 +7,10 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from cluster.api.reader_messages import RUNS_MAX, NeedRuns, NeedRuntimes
 from cluster.api.requests import encode_request
 from cluster.api.schemas import Runtimes
 from cluster.api.steps import StepLoop, Work
+from cluster.teaching.api.reader_messages import RUNS_MAX, NeedRuns, NeedRuntimes
 from cluster.teaching.assignments.time_limit import advise_time_limit
 from cluster.teaching.authoring.channel import Channel
 from cluster.teaching.class_grading.grader import grade_with

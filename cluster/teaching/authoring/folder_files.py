@@ -13,10 +13,10 @@ from pathlib import Path
 
 import attrs
 
-from cluster.api.authoring import FOLDER_BYTES_MAX, Folder
 from cluster.archives.member import ArchiveError, Member
 from cluster.archives.zip_file import list_zip
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import FOLDER_BYTES_MAX, Folder
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_zipped_package
 from cluster.teaching.assignments.zipped import is_left_out, unpack_assignment

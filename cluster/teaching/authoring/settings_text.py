@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 
 import yaml
 
-from cluster.api.authoring import SettingsChange, SettingsText
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import SettingsChange, SettingsText
 from cluster.teaching.scoring.model.doubts import apply_answers
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import FILE, read_settings

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import mimetypes
 
-from cluster.api import authoring as api
+from cluster.teaching.api import authoring as api
 from cluster.teaching.scoring.statement.attachments import Attachment
 from cluster.teaching.scoring.statement.renderer import render_statement
 

@@ -8,16 +8,16 @@ import attrs
 
 from twisted.web.server import Request
 
-from cluster.api.authoring import AUTHORING
-from cluster.api.drafts import DRAFT
-from cluster.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, RUN
-from cluster.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
 from cluster.api.receipts import RECEIPT
 from cluster.gateway.auth.early_check import GuardedRoute
 from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.route import VARIABLE, Route, routes_of
+from cluster.teaching.api.authoring import AUTHORING
+from cluster.teaching.api.drafts import DRAFT
+from cluster.teaching.api.exercises import ATTEMPTS, COMPLETIONS, DIAGNOSTICS, EXERCISES, RUN
+from cluster.teaching.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
 from cluster.teaching.exercise_server.lti.http_client import Fetch
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.lti.service import Lti

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from queue import SimpleQueue
 
-from cluster.api.exercises import Enrolment
 from cluster.client import Client
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import Unavailable
+from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.tools.bench import assignment
 from cluster.tools.bench.plain import create_directory
 

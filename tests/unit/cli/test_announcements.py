@@ -7,10 +7,10 @@ import pytest
 
 from cluster.cli import announcements
 from cluster.cli.announcements import Announcer
-from cluster.cli.assignment_files import announce_assignment
 from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import read_project
 from cluster.teaching.assignments.folder import read_assignment
+from cluster.teaching.cli.assignment_files import announce_assignment
 from tests.support.cli import Gateway, invoke, set_response
 from tests.support.grading_files import made
 

@@ -4,11 +4,11 @@ import contextlib
 
 import pytest
 
-from cluster.api.exercises import Enrolment, StudentProgram
-from cluster.api.gradebook import AdjustmentsAsked
 from cluster.client import Client, Retry, TestInput, follow_program, input_of, log_lines, run, run_program
-from cluster.client.exercises import Link, StudentClient
 from cluster.errors import ClusterError, JobError
+from cluster.teaching.api.exercises import Enrolment, StudentProgram
+from cluster.teaching.api.gradebook import AdjustmentsAsked
+from cluster.teaching.client.exercises import Link, StudentClient
 
 ID = "0" * 32
 TEXTS = ("caf\udce9", "\ud800", "Łukasz", "José", "a\r\nb", "a\0b", " ", "%zz#?/..")

@@ -19,9 +19,9 @@ from cluster.cli.mcp import _Gateway
 from cluster.client import Client, Refused, Rejected, Retry, transport
 from cluster.client.address import split_address
 from cluster.client.errors import Unreachable
-from cluster.client.exercises import Link, StudentClient
 from cluster.client.retry import Attempts, Gateways
 from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.certificates import write_certificate
 from tests.support.listeners import listening
 from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, RESULT, events, read_request, response

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from cluster.client.exercises import Link
+from cluster.teaching.client.exercises import Link
 from tests.support.listeners import listening
 from tests.support.raw_http import read_request, response
 
@@ -90,7 +90,7 @@ def test_a_gateway_without_exercises_loads_nothing_of_teaching() -> None:
         "from cluster import config; from cluster.node import extensions\n"
         "extensions.select_extensions(config.GatewaySettings(exercises=False), None)[0](None)"
     )
-    assert loaded.isdisjoint({"cluster.teaching", "cluster.api.exercises", "treq"})
+    assert loaded.isdisjoint({"cluster.teaching", "cluster.teaching.api.exercises", "treq"})
 
 
 def test_only_the_command_line_imports_the_global_reactor() -> None:

@@ -9,12 +9,12 @@ import re
 import zipfile
 
 from cluster.formatting import number
-from cluster.migrations import moodle_zeros
 from cluster.teaching.class_grading.reports.csv_output import Cell
 from cluster.teaching.class_grading.reports.gradebooks import Gradebook, Table, normalize_grade, parse_number
 from cluster.teaching.class_grading.students.class_list import ClassList
 from cluster.teaching.class_grading.students.table import Row
 from cluster.teaching.class_grading.students.worksheet import Columns
+from cluster.teaching.migrations import moodle_zeros
 from cluster.teaching.scoring.feedback import feedback, feedback_html
 from cluster.teaching.scoring.points.grades import Grade
 

@@ -8,11 +8,10 @@ from typing import cast
 
 import attrs
 
-from cluster.api.exercises import STUDENTS_MAX, Enrolment
-from cluster.api.exercises import Student as Enrolled
-from cluster.api.gradebook import CourseStudent
 from cluster.errors import ConfigError
-from cluster.migrations.class_lists import find_earlier_columns
+from cluster.teaching.api.exercises import STUDENTS_MAX, Enrolment
+from cluster.teaching.api.exercises import Student as Enrolled
+from cluster.teaching.api.gradebook import CourseStudent
 from cluster.teaching.class_grading.students.class_list import (
     POINTS_POSSIBLE,
     ClassList,
@@ -22,6 +21,7 @@ from cluster.teaching.class_grading.students.class_list import (
     list_headings,
     rank_id_columns,
 )
+from cluster.teaching.migrations.class_lists import find_earlier_columns
 from cluster.teaching.scoring.gradebook.student_identity import (
     Change,
     Entry,

@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 import attrs
 
-from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import TEXT_MAX
 from cluster.teaching.class_grading.students.headings import (
     count_known_headings,
     may_be_id_heading,

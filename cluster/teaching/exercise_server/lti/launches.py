@@ -12,12 +12,12 @@ from http import HTTPStatus
 import attrs
 import msgspec
 
-from cluster.api.exercises import PAGE
-from cluster.api.gradebook import TEACHER_PAGE
 from cluster.config.lti import Platform
 from cluster.gateway.problems import HttpProblem, Reply
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import PAGE
+from cluster.teaching.api.gradebook import TEACHER_PAGE
 from cluster.teaching.exercise_server.lti.keys import ToolKey
 from cluster.teaching.exercise_server.lti.messages import (
     CHOICE_S,

@@ -20,7 +20,6 @@ from twisted.internet.defer import CancelledError, Deferred
 from twisted.internet.defer import TimeoutError as DeferredTimeout
 from twisted.logger import Logger
 
-from cluster.api import reader_messages as messages
 from cluster.child_process import ChildProcess
 from cluster.core.shared.quota import Quota
 from cluster.errors import Unavailable
@@ -28,6 +27,7 @@ from cluster.gateway.problems import HttpProblem
 from cluster.gateway.routes.context import RouteContext
 from cluster.gateway.routes.endpoint import RETRY_S, within_quota
 from cluster.gateway.semaphore import FairSemaphore
+from cluster.teaching.api import reader_messages as messages
 from cluster.teaching.exercise_server.service.problems import TooLarge
 from cluster.version import __version__
 

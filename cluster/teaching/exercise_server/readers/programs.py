@@ -11,7 +11,6 @@ import msgspec
 
 from twisted.internet.defer import Deferred, FirstError, gatherResults
 
-from cluster.api.reader_messages import Need, NeedRuntimes, Supply
 from cluster.api.schemas import JobDocument, Problem, ProgramResult, RunRequest
 from cluster.errors import Unavailable
 from cluster.gateway.auth.tokens import qualify_tenant
@@ -22,6 +21,7 @@ from cluster.gateway.problems import HttpProblem, problem_document
 from cluster.gateway.routes.context import RouteContext, weigh_response
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.routes.runtimes import runtimes_of
+from cluster.teaching.api.reader_messages import Need, NeedRuntimes, Supply
 from cluster.teaching.exercise_server.service.runner import Runner
 from cluster.wire.jobs import Refusal, RefusalReason
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from cluster.api.drafts import DraftAcceptance, ReviewedDraft
-from cluster.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.api.schema_errors import quoted
 from cluster.api.times import format_time
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.drafts import DraftAcceptance, ReviewedDraft
+from cluster.teaching.api.exercises import ATTEMPTS_MAX, AttemptSummary, SubmittedFiles
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
     Endpoints,

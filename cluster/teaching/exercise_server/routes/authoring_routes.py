@@ -8,15 +8,15 @@ from http import HTTPStatus
 
 from msgspec import UNSET
 
-from cluster.api import authoring as api
-from cluster.api import reader_messages as messages
-from cluster.api.exercises import CONTENT_REQUESTS, Publication
 from cluster.errors import ConfigError
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.problems import Reply, invalid, line_reply
 from cluster.gateway.routes.openapi_parts import describe_response
 from cluster.gateway.server.requests import correlation_of
 from cluster.limits import MIB
+from cluster.teaching.api import authoring as api
+from cluster.teaching.api import reader_messages as messages
+from cluster.teaching.api.exercises import CONTENT_REQUESTS, Publication
 from cluster.teaching.exercise_server.readers.programs import CheckPrograms
 from cluster.teaching.exercise_server.routes.declarations import describe_publication
 from cluster.teaching.exercise_server.routes.endpoints import Rendering, teacher_route

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from cluster.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
+from cluster.teaching.api.class_changes import ClassChange, Erasure, ExerciseRemoval, StudentsChange
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, teacher_route

@@ -11,8 +11,11 @@ from msgspec.structs import replace
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import Enrolments
-from cluster.api.gradebook import (
+from cluster.gateway.problems import Reply, invalid, line_reply
+from cluster.gateway.routes.openapi_parts import FLAG
+from cluster.gateway.routes.route import route
+from cluster.teaching.api.exercises import Enrolments
+from cluster.teaching.api.gradebook import (
     COURSES,
     OWN_COURSE,
     Course,
@@ -25,9 +28,6 @@ from cluster.api.gradebook import (
     CourseTable,
     CourseView,
 )
-from cluster.gateway.problems import Reply, invalid, line_reply
-from cluster.gateway.routes.openapi_parts import FLAG
-from cluster.gateway.routes.route import route
 from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
     ROW_BYTES,

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
-from cluster.api.authoring import FOLDER_DRAFT_ID
-from cluster.api.exercises import ID_DIGITS
 from cluster.api.receipts import RECEIPT
 from cluster.gateway.auth.audience import TOKENS, Audience, describe_bearer
 from cluster.gateway.routes.openapi_parts import STRING, Description, describe_response
 from cluster.gateway.routes.route import route
+from cluster.teaching.api.authoring import FOLDER_DRAFT_ID
+from cluster.teaching.api.exercises import ID_DIGITS
 
 STUDENT_LINKS = Audience({"student": describe_bearer("The part of a student's link after `#`.")})
 """The handler verifies the link with `Students`."""

@@ -11,11 +11,11 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.parsing.run_request import decode_json
 from cluster.gateway.problems import HttpProblem, Reply, line_reply
 from cluster.gateway.store.engine import Engine
+from cluster.teaching.api.drafts import DRAFT, DraftAsked, StoredDraft
 from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, student_route
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, open_json
 from cluster.teaching.exercise_server.service import unsubmitted

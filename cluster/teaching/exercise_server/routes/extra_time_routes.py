@@ -8,9 +8,9 @@ from datetime import datetime, timedelta
 import attrs
 from msgspec.structs import replace
 
-from cluster.api.extra_time import ExtraTime, ExtraTimeAsked
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.problems import invalid
+from cluster.teaching.api.extra_time import ExtraTime, ExtraTimeAsked
 from cluster.teaching.exercise_server.routes.declarations import TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, exercise_route
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
-from cluster.api import authoring as api
 from cluster.gateway.routes.openapi_parts import STRING
 from cluster.gateway.routes.query_parameters import argument
+from cluster.teaching.api import authoring as api
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, Rendering, store_route
 from cluster.teaching.exercise_server.service.problems import Conflict, NotFound, QuotaFull, TooLarge
 from cluster.teaching.exercise_server.service.teachers import Transaction

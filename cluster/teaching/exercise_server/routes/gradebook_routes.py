@@ -8,8 +8,10 @@ from functools import partial
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.exercises import Attempt, Enrolments, Exercise, Student, StudentList
-from cluster.api.gradebook import (
+from cluster.api.times import convert_unix_time
+from cluster.gateway.routes.openapi_parts import FLAG
+from cluster.teaching.api.exercises import Attempt, Enrolments, Exercise, Student, StudentList
+from cluster.teaching.api.gradebook import (
     AdjustmentsAsked,
     CommentList,
     Gradebook,
@@ -18,8 +20,6 @@ from cluster.api.gradebook import (
     MarksAsked,
     StudentDetails,
 )
-from cluster.api.times import convert_unix_time
-from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, SOME_STUDENTS, TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
     ROW_BYTES,

@@ -7,7 +7,9 @@ from http import HTTPStatus
 
 from msgspec import UNSET
 
-from cluster.api.gradebook import (
+from cluster.api.times import convert_unix_time
+from cluster.gateway.problems import HttpProblem, invalid
+from cluster.teaching.api.gradebook import (
     INVITATIONS_MAX,
     OFFERS,
     TEACHER,
@@ -20,8 +22,6 @@ from cluster.api.gradebook import (
     TeacherLinkAsked,
     TeacherView,
 )
-from cluster.api.times import convert_unix_time
-from cluster.gateway.problems import HttpProblem, invalid
 from cluster.teaching.exercise_server.routes.declarations import TEACHER_LINKS_ONLY
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, store_route, teacher_route
 from cluster.teaching.exercise_server.service.credentials import OfferCredential, TeacherCredential

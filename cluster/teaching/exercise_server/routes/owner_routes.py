@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
-from cluster.api.authoring import ClassListAsked, ClassListPlan, KeptFiles, NewName, TrialLink
-from cluster.api.gradebook import CourseStudent
-from cluster.api.reader_messages import PlanClass
 from cluster.api.times import convert_unix_time
 from cluster.errors import ConfigError
 from cluster.limits import MIB
+from cluster.teaching.api.authoring import ClassListAsked, ClassListPlan, KeptFiles, NewName, TrialLink
+from cluster.teaching.api.gradebook import CourseStudent
+from cluster.teaching.api.reader_messages import PlanClass
 from cluster.teaching.exercise_server.routes.authoring_routes import name_revision
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE

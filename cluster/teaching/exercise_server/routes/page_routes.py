@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import PAGE
-from cluster.api.gradebook import COURSE_PAGE, TEACHER_PAGE
 from cluster.gateway.auth.audience import PUBLIC
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.assets import WEB_PAGE, prepare_page, read_pages
 from cluster.gateway.routes.route import route
+from cluster.teaching.api.exercises import PAGE
+from cluster.teaching.api.gradebook import COURSE_PAGE, TEACHER_PAGE
 from cluster.teaching.exercise_server.service.problems import NotFound
 from cluster.teaching.exercise_server.store.exercises import ID
 

@@ -6,9 +6,9 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import Literal
 
-from cluster.api.gradebook import Regrade, RegradeConfirmation
 from cluster.gateway.problems import invalid
 from cluster.gateway.routes.openapi_parts import FLAG
+from cluster.teaching.api.gradebook import Regrade, RegradeConfirmation
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS
 from cluster.teaching.exercise_server.routes.endpoints import (
     ROW_BYTES,

@@ -13,15 +13,6 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api.exercises import (
-    ATTACHMENTS,
-    ATTEMPTS,
-    STUDENT,
-    Attempt,
-    GradeChange,
-    StudentView,
-    SubmittedFiles,
-)
 from cluster.api.schemas import KEY_CHARACTERS_MAX
 from cluster.api.times import convert_unix_time
 from cluster.core.shared.quota import Quota
@@ -34,6 +25,15 @@ from cluster.gateway.routes.openapi_parts import BYTES, FLAG, STRING, describe_r
 from cluster.gateway.routes.query_parameters import integer
 from cluster.gateway.server.requests import correlation_of
 from cluster.gateway.store.engine import Engine
+from cluster.teaching.api.exercises import (
+    ATTACHMENTS,
+    ATTEMPTS,
+    STUDENT,
+    Attempt,
+    GradeChange,
+    StudentView,
+    SubmittedFiles,
+)
 from cluster.teaching.exercise_server.routes.declarations import RECEIPT_HEADER, student_route
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, open_json
 from cluster.teaching.exercise_server.service import rules

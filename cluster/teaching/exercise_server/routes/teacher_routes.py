@@ -11,16 +11,6 @@ import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import (
-    CONTENT_REQUESTS,
-    EXERCISES,
-    Exercise,
-    ExerciseList,
-    Publication,
-    Rules,
-    RulesChange,
-)
-from cluster.api.gradebook import CourseRulesAsked, Task
 from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.auth.tokens import qualify_tenant
 from cluster.gateway.jobs.jobs import shielded, unavailable
@@ -31,6 +21,16 @@ from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import (
+    CONTENT_REQUESTS,
+    EXERCISES,
+    Exercise,
+    ExerciseList,
+    Publication,
+    Rules,
+    RulesChange,
+)
+from cluster.teaching.api.gradebook import CourseRulesAsked, Task
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE, TEACHERS, describe_publication
 from cluster.teaching.exercise_server.routes.endpoints import Endpoints, exercise_route, teacher_route
 from cluster.teaching.exercise_server.service.adjustments import mark_extensions

@@ -9,7 +9,6 @@ import msgspec
 
 from twisted.web.server import Request
 
-from cluster.api import exercises as api
 from cluster.api.assist import CompletionsRequest, DiagnosticsRequest
 from cluster.api.schemas import ProgramResult, RunRequest
 from cluster.gateway.auth.tokens import Caller, bearer, qualify_tenant
@@ -31,6 +30,7 @@ from cluster.gateway.routes.responses import json_reply
 from cluster.gateway.routes.route import Route, routes_of
 from cluster.gateway.routes.socket_session import SocketSessions
 from cluster.gateway.server.requests import address_of, correlation_of
+from cluster.teaching.api import exercises as api
 from cluster.teaching.exercise_server.routes.declarations import student_route
 from cluster.teaching.exercise_server.routes.endpoints import open_json
 from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion

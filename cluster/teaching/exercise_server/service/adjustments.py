@@ -9,11 +9,11 @@ import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import Adjustments
-from cluster.api.gradebook import AdjustmentsAsked, AdjustmentValues
 from cluster.api.times import format_time
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.exercises import Adjustments
+from cluster.teaching.api.gradebook import AdjustmentsAsked, AdjustmentValues
 from cluster.teaching.exercise_server.service.preview import Grades
 from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.recorder import Reason

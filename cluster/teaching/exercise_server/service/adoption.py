@@ -9,11 +9,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
 
-from cluster.api.class_changes import AffectedStudent, ClassChange
-from cluster.api.exercises import Adjustments, ChangedGrade
-from cluster.api.gradebook import COMMENT_MAX
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.class_changes import AffectedStudent, ClassChange
+from cluster.teaching.api.exercises import Adjustments, ChangedGrade
+from cluster.teaching.api.gradebook import COMMENT_MAX
 from cluster.teaching.exercise_server.service.outdated import prepare_regrade
 from cluster.teaching.exercise_server.service.part_changes import carry_marks
 from cluster.teaching.exercise_server.service.preview import Grades

@@ -12,11 +12,11 @@ import msgspec
 
 from twisted.internet.defer import DeferredLock
 
-from cluster.api.exercises import Exercise, PublicFile
 from cluster.errors import ConfigError, Unavailable
 from cluster.gateway.jobs.jobs import RETRY_FULL_S, Jobs, shielded, unavailable
 from cluster.gateway.store.lanes import Lane
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import Exercise, PublicFile
 from cluster.teaching.exercise_server.service.sessions import Session
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import VersionRecord

@@ -9,10 +9,10 @@ import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.gradebook import CourseView, OwnExercise, Score
 from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.store import JobStore
+from cluster.teaching.api.gradebook import CourseView, OwnExercise, Score
 from cluster.teaching.exercise_server.service.credentials import CourseCredential, Credential, Sign
 from cluster.teaching.exercise_server.service.disclosure import disclose_grade
 from cluster.teaching.exercise_server.service.rules import count_left, explain_refusal

@@ -14,7 +14,7 @@ from functools import lru_cache
 
 import attrs
 
-from cluster.api.exercises import ID_DIGITS
+from cluster.teaching.api.exercises import ID_DIGITS
 
 PRACTICE = 0
 """The student of the practice link."""

@@ -7,11 +7,11 @@ from functools import partial
 
 import attrs
 
-from cluster.api.class_changes import ClassChange
 from cluster.api.schema_errors import quoted
 from cluster.formatting import abbreviate, number, pluralize
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.class_changes import ClassChange
 from cluster.teaching.exercise_server.service.adoption import read_twins
 from cluster.teaching.exercise_server.service.problems import refuse_archived
 from cluster.teaching.exercise_server.service.standings import resolve_version

@@ -10,8 +10,8 @@ import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.exercises import Attempt, AttemptResult, AttemptSummary, GradeChange, StudentView
-from cluster.api.gradebook import OwnExercise
+from cluster.teaching.api.exercises import Attempt, AttemptResult, AttemptSummary, GradeChange, StudentView
+from cluster.teaching.api.gradebook import OwnExercise
 from cluster.teaching.exercise_server.service.rules import is_revealed
 from cluster.teaching.exercise_server.service.sessions import Session
 from cluster.teaching.exercise_server.service.standings import Standing

@@ -12,7 +12,11 @@ import msgspec
 from msgspec import UNSET
 
 from cluster.api.doubts import Doubt
-from cluster.api.exercises import (
+from cluster.api.schema_errors import quoted
+from cluster.gateway.parsing.run_request import decode_json
+from cluster.gateway.problems import invalid
+from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.exercises import (
     Attempt,
     AttemptTimeout,
     Exercise,
@@ -21,11 +25,7 @@ from cluster.api.exercises import (
     Student,
     SubmittedFiles,
 )
-from cluster.api.gradebook import Course, CourseExercise
-from cluster.api.schema_errors import quoted
-from cluster.gateway.parsing.run_request import decode_json
-from cluster.gateway.problems import invalid
-from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.gradebook import Course, CourseExercise
 from cluster.teaching.exercise_server.service.credentials import Credential, Sign
 from cluster.teaching.exercise_server.service.problems import NotFound
 from cluster.teaching.exercise_server.service.rules import count_left, list_overrides

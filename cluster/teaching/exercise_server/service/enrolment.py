@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Container, Iterable, Mapping, Sequence
 from typing import NamedTuple, NoReturn
 
-from cluster.api.exercises import Enrolments
 from cluster.api.schema_errors import quoted
 from cluster.api.schemas import Unconfirmed
 from cluster.gateway.problems import HttpProblem, invalid
+from cluster.teaching.api.exercises import Enrolments
 from cluster.teaching.exercise_server.service.problems import Conflict
 from cluster.teaching.exercise_server.store.courses import MemberRecord
 from cluster.teaching.exercise_server.store.exercises import StudentRecord

@@ -11,11 +11,11 @@ import msgspec
 from msgspec import UNSET
 
 from cluster import formatting
-from cluster.api.exercises import LineComment, Marks, Student, SubmittedFiles
-from cluster.api.gradebook import LINE_COMMENTS_MAX, CommentList, MarksAsked
 from cluster.api.schema_errors import quoted
 from cluster.api.times import convert_unix_time, format_time
 from cluster.gateway.problems import invalid
+from cluster.teaching.api.exercises import LineComment, Marks, Student, SubmittedFiles
+from cluster.teaching.api.gradebook import LINE_COMMENTS_MAX, CommentList, MarksAsked
 from cluster.teaching.exercise_server.service.problems import (
     Conflict,
     NotFound,

@@ -6,7 +6,7 @@ import re
 from collections import Counter
 from collections.abc import Mapping
 
-from cluster.api.gradebook import GradebookColumn
+from cluster.teaching.api.gradebook import GradebookColumn
 from cluster.teaching.exercise_server.store.standings import decode_outcomes
 
 COLUMNS_MAX = 1000

@@ -14,11 +14,11 @@ import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.exercises import ChangedPart, Exercise, Marks, Publication
 from cluster.api.schema_errors import quoted
 from cluster.formatting import pluralize
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.exercises import ChangedPart, Exercise, Marks, Publication
 from cluster.teaching.exercise_server.service.problems import Conflict
 from cluster.teaching.exercise_server.service.standings import Cohort
 from cluster.teaching.exercise_server.store import exercises

@@ -13,11 +13,11 @@ from typing import TypeVar
 import attrs
 import msgspec
 
-from cluster.api.exercises import ChangedGrade, Exercise, Score
 from cluster.api.times import format_time
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.problems import HttpProblem, invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.exercises import ChangedGrade, Exercise, Score
 from cluster.teaching.exercise_server.service.documents import describe_exercise
 from cluster.teaching.exercise_server.service.rules import adjust_rules
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts

@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 from http import HTTPStatus
 
-from cluster.api.exercises import STUDENTS_MAX
 from cluster.gateway.problems import HttpProblem
+from cluster.teaching.api.exercises import STUDENTS_MAX
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 
 Forbidden = partial(HttpProblem, HTTPStatus.FORBIDDEN)

@@ -21,9 +21,9 @@ import attrs
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import Publication, Rules, RulesAsked
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.exercises import Publication, Rules, RulesAsked
 from cluster.teaching.exercise_server.service.outdated import prepare_regrade
 from cluster.teaching.exercise_server.service.part_changes import PartChanges, move_marks
 from cluster.teaching.exercise_server.service.problems import QuotaFull, refuse_archived

@@ -12,8 +12,8 @@ from datetime import UTC, datetime
 
 import attrs
 
-from cluster.api.exercises import AttemptResult, Cause, GradeChange, StudentGrade
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.exercises import AttemptResult, Cause, GradeChange, StudentGrade
 from cluster.teaching.exercise_server.service import regrading
 from cluster.teaching.exercise_server.service.standings import Standing, read_standings
 from cluster.teaching.exercise_server.store import attempts, courses, exercises, lti, regrades, standings

@@ -11,8 +11,8 @@ import attrs
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
-from cluster.api.gradebook import RegradedStudent
 from cluster.formatting import number
+from cluster.teaching.api.gradebook import RegradedStudent
 from cluster.teaching.exercise_server.service import regrading
 from cluster.teaching.exercise_server.service.standings import Standing
 from cluster.teaching.exercise_server.store.regrades import NewResult

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 import attrs
 import msgspec
 
-from cluster.api.exercises import AttemptSummary
+from cluster.teaching.api.exercises import AttemptSummary
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
 from cluster.teaching.exercise_server.store.regrades import NewResult
 from cluster.teaching.scoring.gradebook.grades import scale_points

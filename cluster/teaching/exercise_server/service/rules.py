@@ -9,9 +9,16 @@ from typing import Any, TypeVar
 import msgspec
 from msgspec import UNSET
 
-from cluster.api.exercises import ATTEMPTS_MAX, FREE_FAILURES, Adjustments, AttemptSummary, Rules, RulesAsked
 from cluster.api.times import format_time
 from cluster.gateway.problems import invalid
+from cluster.teaching.api.exercises import (
+    ATTEMPTS_MAX,
+    FREE_FAILURES,
+    Adjustments,
+    AttemptSummary,
+    Rules,
+    RulesAsked,
+)
 from cluster.teaching.scoring.gradebook.change_warnings import find_release_time, find_reveal_time
 
 AskedT = TypeVar("AskedT", bound=RulesAsked)

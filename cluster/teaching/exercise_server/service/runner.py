@@ -16,7 +16,6 @@ from twisted.logger import Logger
 
 from cluster.api import schemas
 from cluster.api.doubts import Answer, Doubt
-from cluster.api.exercises import AttemptResult, DoubtState, SubmittedFiles
 from cluster.api.requests import encode_request
 from cluster.api.steps import StepLoop, Work
 from cluster.errors import Unavailable
@@ -31,6 +30,7 @@ from cluster.gateway.routes.files import FileRoutes
 from cluster.gateway.routes.responses import result_of
 from cluster.gateway.store.lanes import read_mostly
 from cluster.gateway.store.store import JobStore
+from cluster.teaching.api.exercises import AttemptResult, DoubtState, SubmittedFiles
 from cluster.teaching.exercise_server.service.catalog import LoadedVersion
 from cluster.teaching.exercise_server.store.attempts import StoredResults
 from cluster.teaching.scoring.model.verdict import LOST, Verdict

@@ -8,10 +8,10 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 import attrs
 
-from cluster.api.exercises import Rules
 from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.store import JobStore
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.service.credentials import PRACTICE, Credential
 from cluster.teaching.exercise_server.service.rules import adjust_rules
 from cluster.teaching.exercise_server.service.standings import (

@@ -10,9 +10,9 @@ from typing import NamedTuple
 import attrs
 import msgspec
 
-from cluster.api.exercises import AttemptSummary, Marks, Rules, StudentGrade
-from cluster.api.gradebook import Score
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.exercises import AttemptSummary, Marks, Rules, StudentGrade
+from cluster.teaching.api.gradebook import Score
 from cluster.teaching.exercise_server.service.rules import adjust_rules, close_at_release, override_rules
 from cluster.teaching.exercise_server.store import attempts, courses, exercises
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering

@@ -13,8 +13,6 @@ from weakref import WeakKeyDictionary
 from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
-from cluster.api.exercises import SUBMISSION_BYTES_MAX
-from cluster.api.gradebook import CourseView
 from cluster.api.receipts import RECEIPT
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
@@ -29,6 +27,8 @@ from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Batched
+from cluster.teaching.api.exercises import SUBMISSION_BYTES_MAX
+from cluster.teaching.api.gradebook import CourseView
 from cluster.teaching.exercise_server.service.course_views import CourseViewBatch, ViewRequest
 from cluster.teaching.exercise_server.service.credentials import (
     PRACTICE,

@@ -7,10 +7,10 @@ from datetime import UTC, datetime
 from http import HTTPStatus
 from typing import NamedTuple
 
-from cluster.api.exercises import STUDENT_BYTES_MAX, AttemptSummary
 from cluster.gateway.problems import HttpProblem
 from cluster.gateway.store.engine import Engine
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import STUDENT_BYTES_MAX, AttemptSummary
 from cluster.teaching.exercise_server.service import rules
 from cluster.teaching.exercise_server.service.problems import Conflict, Forbidden, TooLarge
 from cluster.teaching.exercise_server.service.sessions import Call, list_student_ids, read_callers

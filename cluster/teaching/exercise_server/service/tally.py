@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from cluster.api.class_changes import AffectedStudent
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.class_changes import AffectedStudent
 from cluster.teaching.exercise_server.store.courses import MemberRecord
 from cluster.teaching.exercise_server.store.exercises import Selection, StudentRecord, select_students
 from cluster.teaching.exercise_server.store.rosters import Work, count_work

@@ -11,7 +11,6 @@ import attrs
 from twisted.internet.defer import Deferred
 from twisted.web.server import Request
 
-from cluster.api.exercises import Exercise
 from cluster.errors import Unavailable
 from cluster.gateway.auth.access import Access
 from cluster.gateway.auth.early_check import GuardedRoute
@@ -24,6 +23,7 @@ from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import Exercise
 from cluster.teaching.exercise_server.service.credentials import (
     TEACHER_PREFIX,
     Sign,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Container, Sequence
 from typing import NamedTuple
 
-from cluster.api.gradebook import CourseExercise
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.gradebook import CourseExercise
 from cluster.teaching.exercise_server.service.adoption import read_twins
 from cluster.teaching.exercise_server.service.outdated import Outdated, judge
 from cluster.teaching.exercise_server.service.standings import read_own_standings

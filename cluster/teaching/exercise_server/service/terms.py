@@ -9,11 +9,11 @@ from zoneinfo import ZoneInfo
 
 import msgspec
 
-from cluster.api.exercises import Rules, RulesAsked
-from cluster.api.gradebook import CourseCopy, CourseCopyAsked, CourseRule
 from cluster.api.times import format_time
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.exercises import Rules, RulesAsked
+from cluster.teaching.api.gradebook import CourseCopy, CourseCopyAsked, CourseRule
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull
 from cluster.teaching.exercise_server.service.rules import (

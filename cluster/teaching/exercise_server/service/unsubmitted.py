@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import msgspec
 
-from cluster.api.exercises import PublicFile
+from cluster.teaching.api.exercises import PublicFile
 from cluster.teaching.exercise_server.store import attempts
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
 

@@ -15,7 +15,10 @@ import attrs
 import msgspec
 
 from cluster.api.doubts import Doubt
-from cluster.api.exercises import (
+from cluster.api.times import convert_unix_time
+from cluster.gateway.store.engine import Execute
+from cluster.gateway.store.statements import Rows
+from cluster.teaching.api.exercises import (
     ATTEMPTS_MAX,
     STUDENT_BYTES_MAX,
     AttemptResult,
@@ -23,9 +26,6 @@ from cluster.api.exercises import (
     DoubtState,
     SubmittedFiles,
 )
-from cluster.api.times import convert_unix_time
-from cluster.gateway.store.engine import Execute
-from cluster.gateway.store.statements import Rows
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
 from cluster.teaching.scoring.published.results import Stage

@@ -12,9 +12,9 @@ from functools import partial
 import attrs
 import msgspec
 
-from cluster.api.exercises import STUDENTS_MAX, RulesAsked
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
+from cluster.teaching.api.exercises import STUDENTS_MAX, RulesAsked
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import (
     OVERHEAD,

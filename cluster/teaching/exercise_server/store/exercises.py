@@ -13,9 +13,9 @@ from typing import Any, Literal
 import attrs
 import msgspec
 
-from cluster.api.exercises import ID_DIGITS, STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
+from cluster.teaching.api.exercises import ID_DIGITS, STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.teaching.exercise_server.store.quota import has_room
 
 OVERHEAD = 1024

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from cluster.api.authoring import FolderDraft, FolderDraftChange, FolderDraftSummary
 from cluster.gateway.store.engine import Engine, Execute
+from cluster.teaching.api.authoring import FolderDraft, FolderDraftChange, FolderDraftSummary
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD
 from cluster.teaching.exercise_server.store.quota import has_room
 

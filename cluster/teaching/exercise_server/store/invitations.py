@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import UTC, datetime
 
-from cluster.api.gradebook import Invitation
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.gradebook import Invitation
 
 
 def list_all(execute: Execute, tenant: str, now: float) -> tuple[Invitation, ...]:

@@ -11,10 +11,10 @@ from typing import NamedTuple
 import attrs
 from msgspec import UNSET, UnsetType
 
-from cluster.api.exercises import AttemptSummary, DoubtState
-from cluster.api.gradebook import RegradeConfirmation
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
+from cluster.teaching.api.exercises import AttemptSummary, DoubtState
+from cluster.teaching.api.gradebook import RegradeConfirmation
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.attempts import (
     DOUBT_MARKS,

@@ -11,10 +11,10 @@ from contextlib import closing, contextmanager
 import attrs
 import msgspec
 
-from cluster.api.exercises import AttemptResult
 from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.sqlite import MemoryEngine
 from cluster.gateway.store.statements import Query, Rows
+from cluster.teaching.api.exercises import AttemptResult
 from cluster.teaching.exercise_server.store.attempts import StoredResults
 from cluster.teaching.exercise_server.store.exercises import Selection
 

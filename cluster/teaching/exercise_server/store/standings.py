@@ -9,11 +9,11 @@ from typing import NamedTuple
 import attrs
 import msgspec
 
-from cluster.api.exercises import ATTEMPTS_MAX, GradeChange
-from cluster.api.gradebook import Score
 from cluster.api.times import convert_unix_time
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.statements import Rows
+from cluster.teaching.api.exercises import ATTEMPTS_MAX, GradeChange
+from cluster.teaching.api.gradebook import Score
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.attempts import IS_UNMARKED, IS_WITHHELD
 from cluster.teaching.exercise_server.store.exercises import CHANGE_BYTES, Selection, StudentRecord

@@ -11,10 +11,10 @@ from typing import NamedTuple
 
 import attrs
 
-from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
 from cluster.gateway.store.engine import Execute
+from cluster.teaching.api.exercises import TEXT_MAX
 from cluster.teaching.exercise_server.store import courses, exercises, folder_drafts
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord

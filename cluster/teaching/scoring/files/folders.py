@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-from cluster.api.authoring import FOLDER_BYTES_MAX, FOLDER_FILES_MAX, PATH_MAX, Folder
 from cluster.errors import ConfigError
 from cluster.limits import MIB
+from cluster.teaching.api.authoring import FOLDER_BYTES_MAX, FOLDER_FILES_MAX, PATH_MAX, Folder
 
 DEPTH_MAX = 32
 """Parts of a path."""

@@ -8,8 +8,8 @@ from datetime import datetime
 
 import attrs
 
-from cluster.api.exercises import Exercise, ExerciseCourse, Rules
 from cluster.api.times import format_time
+from cluster.teaching.api.exercises import Exercise, ExerciseCourse, Rules
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _TIME_RULES = {

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 
-from cluster.api.exercises import ExerciseCourse
-from cluster.api.gradebook import Course
+from cluster.teaching.api.exercises import ExerciseCourse
+from cluster.teaching.api.gradebook import Course
 
 SHORT_ID = 8
 """Digits of a course's id that tell it from another of the same name."""

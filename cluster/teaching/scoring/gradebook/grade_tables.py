@@ -10,8 +10,10 @@ from datetime import datetime
 
 import msgspec
 
-from cluster.api.exercises import Score, Student, StudentGrade
-from cluster.api.gradebook import (
+from cluster.api.times import format_time
+from cluster.formatting import number
+from cluster.teaching.api.exercises import Score, Student, StudentGrade
+from cluster.teaching.api.gradebook import (
     CourseExercise,
     CourseStudent,
     CourseTable,
@@ -20,8 +22,6 @@ from cluster.api.gradebook import (
     OwnExercise,
     Table,
 )
-from cluster.api.times import format_time
-from cluster.formatting import number
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
 from cluster.teaching.scoring.gradebook.grades import add_up, scale_points
 

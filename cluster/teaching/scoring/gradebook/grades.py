@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from msgspec.structs import replace
 
-from cluster.api.exercises import Attempt, AttemptSummary, Effect, Rules, Score, StudentGrade
+from cluster.teaching.api.exercises import Attempt, AttemptSummary, Effect, Rules, Score, StudentGrade
 
 SummaryT = TypeVar("SummaryT", bound=AttemptSummary)
 

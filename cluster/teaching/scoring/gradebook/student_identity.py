@@ -16,8 +16,8 @@ from operator import attrgetter
 
 import attrs
 
-from cluster.api.exercises import TEXT_MAX
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import TEXT_MAX
 
 NAMESAKES_MAX = 20
 """Known students of one name who are offered for an entry. Asking about all pairs would be quadratic."""

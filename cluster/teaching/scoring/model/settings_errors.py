@@ -7,9 +7,9 @@ import re
 
 from msgspec import inspect
 
-from cluster.api.exercises import RulesAsked
 from cluster.config.schema_errors import Fault, Mismatch, brief, written
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import RulesAsked
 
 _PUBLISH_OPTIONS = {name: name for name in RulesAsked.__struct_fields__ if name != "closed"} | {
     "due": "deadline",

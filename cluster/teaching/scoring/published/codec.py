@@ -18,7 +18,7 @@ import msgspec
 
 from cluster.archives.member import Member
 from cluster.errors import ConfigError
-from cluster.migrations.exercise_versions import merge_fields
+from cluster.teaching.migrations.exercise_versions import merge_fields
 
 _CONTAINERS: Mapping[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "frozenset": frozenset}
 _FILE = "file"

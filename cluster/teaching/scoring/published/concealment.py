@@ -12,7 +12,7 @@ from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
-from cluster.api.exercises import AttemptResult, GradedTest
+from cluster.teaching.api.exercises import AttemptResult, GradedTest
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.dialogs import SCREEN_NOTES, lacks_screen
 from cluster.teaching.scoring.points.scorer import STUBBED

@@ -9,8 +9,8 @@ from __future__ import annotations
 import attrs
 import msgspec
 
-from cluster.api.authoring import Folder
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import Folder
 from cluster.teaching.scoring.published.version import Version, decode_version
 
 

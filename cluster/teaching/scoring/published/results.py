@@ -8,7 +8,8 @@ from enum import IntEnum
 import attrs
 from msgspec.structs import replace
 
-from cluster.api.exercises import (
+from cluster.api.failure_message import restore_lines
+from cluster.teaching.api.exercises import (
     FREE_FAILURES,
     AttemptResult,
     GradedFinding,
@@ -16,7 +17,6 @@ from cluster.api.exercises import (
     GradedPart,
     GradedTest,
 )
-from cluster.api.failure_message import restore_lines
 from cluster.teaching.scoring.feedback import COMPILER_MAX, find_location, list_feedback, redact
 from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict

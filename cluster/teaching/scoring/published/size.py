@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from cluster.api.exercises import CONTENT_REQUESTS
 from cluster.errors import ConfigError
 from cluster.limits import MIB
+from cluster.teaching.api.exercises import CONTENT_REQUESTS
 from cluster.teaching.scoring.model.assignment import Assignment
 
 

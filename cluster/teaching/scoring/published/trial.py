@@ -6,9 +6,9 @@ from typing import Any
 
 from msgspec.structs import replace
 
-from cluster.api.exercises import StudentProgram, StudentSources
 from cluster.api.requests import Content, Uploads, encode_data, encode_fields, list_given
 from cluster.api.schemas import RunRequest
+from cluster.teaching.api.exercises import StudentProgram, StudentSources
 from cluster.teaching.scoring.published.version import Version
 from cluster.teaching.scoring.tasks.options import build_options, choose_display
 

@@ -6,13 +6,13 @@ from collections.abc import Iterator, Sequence
 
 import attrs
 
-from cluster.api.exercises import TEXT_MAX
-from cluster.api.gradebook import Task
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.limits import MIB
-from cluster.migrations.exercise_versions import upgrade_rubric
 from cluster.source.declarations import read_declarations
+from cluster.teaching.api.exercises import TEXT_MAX
+from cluster.teaching.api.gradebook import Task
+from cluster.teaching.migrations.exercise_versions import upgrade_rubric
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.java_names import collect_words

@@ -11,13 +11,13 @@ from pathlib import Path
 import attrs
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.tables import Contents
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import exercises
 from cluster.version import LEVEL
 from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, end_one, ending, hash_of, job

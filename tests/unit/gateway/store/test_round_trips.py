@@ -8,8 +8,6 @@ from contextlib import contextmanager
 import attrs
 import pytest
 
-from cluster.api.authoring import Folder
-from cluster.api.gradebook import OWN_COURSE
 from cluster.api.requests import UPLOAD_MIN
 from cluster.config import GatewaySettings
 from cluster.gateway.routes.route import routes_of
@@ -18,6 +16,8 @@ from cluster.gateway.store.postgres_session import PostgresSession
 from cluster.gateway.store.records import Addition, Ending, Lookup
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import Batched
+from cluster.teaching.api.authoring import Folder
+from cluster.teaching.api.gradebook import OWN_COURSE
 from cluster.teaching.exercise_server.routes.course_routes import COURSE
 from cluster.teaching.exercise_server.routes.gradebook_routes import STUDENT
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE

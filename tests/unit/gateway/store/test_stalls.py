@@ -11,7 +11,6 @@ from types import SimpleNamespace
 import psycopg
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection, watchdog, work_queue
@@ -20,6 +19,7 @@ from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.postgres_connection import LOCK
 from cluster.gateway.store.thread import StoreThread
 from cluster.net.clock import monotonic_seconds, unix_seconds
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import exercises
 from tests.support.database_proxy import proxied
 from tests.support.exercise_world import FILES

@@ -5,8 +5,8 @@ import zipfile
 
 import pytest
 
-from cluster.api.authoring import FOLDER_BYTES_MAX, FOLDER_FILES_MAX, Folder
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import FOLDER_BYTES_MAX, FOLDER_FILES_MAX, Folder
 from cluster.teaching.authoring.folder_files import (
     pack_folder,
     read_folder,

@@ -4,9 +4,9 @@ import random
 
 import pytest
 
-from cluster.api.authoring import SettingsChange
 from cluster.api.doubts import Answer
 from cluster.errors import ConfigError
+from cluster.teaching.api.authoring import SettingsChange
 from cluster.teaching.authoring.settings_text import change_settings
 from cluster.teaching.scoring.templates import KINDS, read_template
 

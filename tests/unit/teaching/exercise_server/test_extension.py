@@ -4,9 +4,9 @@ import pytest
 
 from twisted.internet.defer import Deferred, fail
 
-from cluster.api.drafts import DRAFT
 from cluster.errors import StorageError
 from cluster.gateway.auth.early_check import EarlyCheck
+from cluster.teaching.api.drafts import DRAFT
 from tests.support.deferreds import assert_no_result
 from tests.support.exercise_world import ExerciseWorld
 

@@ -5,9 +5,9 @@ import pytest
 from msgspec.structs import replace
 
 from cluster.errors import ConfigError
-from cluster.migrations.exercise_protection import protect_stored
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps import trust
+from cluster.teaching.migrations.exercise_protection import protect_stored
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
 from cluster.teaching.scoring.points.protection import Policy

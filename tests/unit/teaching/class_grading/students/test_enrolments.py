@@ -2,8 +2,8 @@
 
 import pytest
 
-from cluster.api.exercises import Student as Enrolled
 from cluster.errors import ConfigError
+from cluster.teaching.api.exercises import Student as Enrolled
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import (
     adopt_id_column,

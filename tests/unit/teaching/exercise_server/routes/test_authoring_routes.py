@@ -16,9 +16,9 @@ import pytest
 from twisted.internet.defer import Deferred, execute
 from twisted.internet.error import ProcessTerminated
 
-from cluster.api import authoring as api
-from cluster.api import reader_messages as messages
 from cluster.errors import EnvironmentFault
+from cluster.teaching.api import authoring as api
+from cluster.teaching.api import reader_messages as messages
 from cluster.teaching.authoring.__main__ import _explain
 from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, SPARE_S, TASKS_MAX, WALL_S, Readers
 from cluster.teaching.scoring.published.version import encode_version

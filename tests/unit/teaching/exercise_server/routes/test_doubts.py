@@ -4,9 +4,9 @@ import attrs
 import msgspec
 import pytest
 
-from cluster.api import exercises
 from cluster.api.doubts import Answer, Doubt
-from cluster.api.exercises import FREE_FAILURES
+from cluster.teaching.api import exercises
+from cluster.teaching.api.exercises import FREE_FAILURES
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
 from cluster.teaching.scoring.points.grades import Grade

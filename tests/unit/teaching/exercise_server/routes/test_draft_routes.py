@@ -3,9 +3,9 @@
 import msgspec
 import pytest
 
-from cluster.api.drafts import DRAFT
 from cluster.config import GatewaySettings
 from cluster.limits import MIB
+from cluster.teaching.api.drafts import DRAFT
 from cluster.teaching.exercise_server.routes.draft_routes import COUNTED_BYTES
 from tests.support.exercise_world import ExerciseWorld
 from tests.support.lti_world import LtiWorld

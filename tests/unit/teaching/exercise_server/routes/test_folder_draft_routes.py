@@ -2,8 +2,8 @@
 
 import pytest
 
-from cluster.api import authoring
 from cluster.config import GatewaySettings
+from cluster.teaching.api import authoring
 from cluster.teaching.exercise_server.store import holdings
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD
 from cluster.teaching.exercise_server.store.purge import purge_exercises

@@ -4,7 +4,7 @@ import base64
 
 import pytest
 
-from cluster.api.authoring import Folder
+from cluster.teaching.api.authoring import Folder
 from cluster.teaching.exercise_server.routes.owner_routes import TRIAL_S
 from cluster.teaching.exercise_server.store.quota import Space
 from cluster.teaching.scoring.published.kept_files import keep_folder

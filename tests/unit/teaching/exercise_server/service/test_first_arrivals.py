@@ -16,16 +16,16 @@ from click.testing import CliRunner
 from twisted.internet.defer import execute, fail
 from twisted.internet.task import Clock
 
-from cluster.api.exercises import ATTEMPTS
 from cluster.api.receipts import RECEIPT
 from cluster.cli import main
 from cluster.client import transport
 from cluster.client.calls import Call
 from cluster.client.encoding import build_headers
-from cluster.client.exercises import Link, StudentClient
 from cluster.client.retry import Gateways, Retry
 from cluster.client.sender import Sender
 from cluster.errors import StorageError
+from cluster.teaching.api.exercises import ATTEMPTS
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.exercise_server.service import first_arrivals
 from cluster.teaching.exercise_server.service.first_arrivals import (
     CONTENTS_MAX,
@@ -258,7 +258,7 @@ def test_work_stays_punctual_after_a_restart_and_at_another_gateway(
     """The store fails until the deadline has passed. With the restart, the 503 and its receipt are lost."""
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(Retry, "pause", lambda *_arguments: 0)
-    monkeypatch.setattr("cluster.cli.exercises.submit.POLL_S", 0)
+    monkeypatch.setattr("cluster.teaching.cli.exercises.submit.POLL_S", 0)
     monkeypatch.setattr(StudentClient, "wait", lambda *_arguments, **_options: sys.exit(0))
     began = datetime.fromtimestamp(world.gateway.utc(), UTC)
     failure = ExitStack()

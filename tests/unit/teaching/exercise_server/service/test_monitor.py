@@ -2,10 +2,10 @@
 
 import pytest
 
-from cluster.api.drafts import DRAFT
-from cluster.api.gradebook import TEACHER_LINKS
 from cluster.config import GatewaySettings
 from cluster.core.health.faults import Fault, encode_trouble
+from cluster.teaching.api.drafts import DRAFT
+from cluster.teaching.api.gradebook import TEACHER_LINKS
 from cluster.teaching.exercise_server.service.monitor import POLL_S
 from cluster.teaching.exercise_server.store.quota import REMEDY
 from cluster.wire.health import Cause

@@ -3,9 +3,9 @@
 import attrs
 import pytest
 
-from cluster.api.exercises import FREE_FAILURES
 from cluster.core.events import RequestArrived
 from cluster.gateway.backlog_window import PATIENCE_S
+from cluster.teaching.api.exercises import FREE_FAILURES
 from cluster.teaching.exercise_server.service import submissions
 from cluster.teaching.exercise_server.service.queue import (
     BUSY_PAUSE_S,

@@ -8,8 +8,8 @@ import pytest
 
 from twisted.internet.defer import fail
 
-from cluster.api.exercises import AttemptSummary, Rules
-from cluster.api.gradebook import Score
+from cluster.teaching.api.exercises import AttemptSummary, Rules
+from cluster.teaching.api.gradebook import Score
 from cluster.teaching.exercise_server.lti.sender import BACKOFF_MAX_S, HOLD_S
 from cluster.teaching.scoring.gradebook.grades import compute_grade
 from tests.support.exercise_world import describe_publication

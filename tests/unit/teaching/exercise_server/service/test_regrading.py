@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.api.exercises import Score
+from cluster.teaching.api.exercises import Score
 from cluster.teaching.scoring.gradebook.grades import compare_grades
 from tests.support.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)

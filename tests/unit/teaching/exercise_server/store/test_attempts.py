@@ -4,8 +4,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from cluster.api.exercises import AttemptResult, AttemptSummary, Rules
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
+from cluster.teaching.api.exercises import AttemptResult, AttemptSummary, Rules
 from cluster.teaching.exercise_server.service.queue import ATTEMPT_WAITS
 from cluster.teaching.exercise_server.store import attempts, exercises
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord

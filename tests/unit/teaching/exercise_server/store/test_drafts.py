@@ -2,11 +2,11 @@
 
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import drafts, exercises
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
 from cluster.teaching.exercise_server.store.exercises import (

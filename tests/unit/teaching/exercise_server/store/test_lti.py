@@ -2,8 +2,8 @@
 
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.store import exercises, lti, standings
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord

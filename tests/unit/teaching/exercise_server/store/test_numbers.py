@@ -4,10 +4,10 @@ import time
 
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
 from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.service.documents import parse_number
 from cluster.teaching.exercise_server.store import courses, exercises
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, VersionRecord

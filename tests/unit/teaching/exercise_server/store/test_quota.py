@@ -2,8 +2,8 @@
 
 import pytest
 
-from cluster.api.exercises import Rules
 from cluster.config import GatewaySettings
+from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, VersionRecord
 from cluster.teaching.exercise_server.store.quota import Space, has_room, list_quota_warnings

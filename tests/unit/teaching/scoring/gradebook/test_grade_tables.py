@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from cluster.api.gradebook import Gradebook
+from cluster.teaching.api.gradebook import Gradebook
 from cluster.teaching.scoring.gradebook.grade_tables import tabulate_students
 from tests.support.gradebook_world import GradebookWorld
 from tests.support.two_courses import ClassList

@@ -4,8 +4,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from cluster.api.exercises import AttemptSummary, Rules, StudentGrade
-from cluster.api.gradebook import Score
+from cluster.teaching.api.exercises import AttemptSummary, Rules, StudentGrade
+from cluster.teaching.api.gradebook import Score
 from cluster.teaching.scoring.gradebook.grades import compute_grade, find_submission_time
 
 DEADLINE = datetime(2030, 1, 1, tzinfo=UTC)

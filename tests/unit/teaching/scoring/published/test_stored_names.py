@@ -10,7 +10,7 @@ import pytest
 
 from cluster.api.doubts import Doubt
 from cluster.archives.member import Member
-from cluster.migrations.exercise_versions import DROPPED_FIELDS
+from cluster.teaching.migrations.exercise_versions import DROPPED_FIELDS
 from cluster.teaching.scoring.published.codec import Codec
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
 from cluster.teaching.scoring.published.version import PublicFile, Version

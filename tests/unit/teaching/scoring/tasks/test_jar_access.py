@@ -3,7 +3,7 @@
 import attrs
 import pytest
 
-from cluster.migrations.exercise_protection import withhold_stored_jars
+from cluster.teaching.migrations.exercise_protection import withhold_stored_jars
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.protection import Policy

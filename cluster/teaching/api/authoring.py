@@ -1,0 +1,355 @@
+"""Requests and responses of `/v1/authoring`, with which a page makes an exercise of an assignment's files."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from datetime import datetime
+from typing import Annotated, Any, Literal
+
+import msgspec
+from msgspec import UNSET, Meta, UnsetType
+
+from cluster.api.doubts import Answer
+from cluster.api.schemas import END, Asked
+from cluster.limits import MIB
+from cluster.teaching.api.exercises import (
+    STUDENTS_MAX,
+    Enrolment,
+    Exercise,
+    Name,
+    PartNames,
+    PublicFile,
+    RulesAsked,
+    Text,
+)
+
+AUTHORING = "/v1/authoring"
+FOLDERS = f"{AUTHORING}/folders"
+SETTINGS = f"{AUTHORING}/settings"
+STATEMENTS = f"{AUTHORING}/statements"
+PUBLICATIONS = f"{AUTHORING}/publications"
+ARCHIVES = f"{AUTHORING}/archives"
+FOLDER_DRAFTS = f"{AUTHORING}/drafts"
+
+FOLDER_FILES_MAX = 2000
+FOLDER_BYTES_MAX = 10 * MIB
+"""Bytes of a folder's files, and of a zip file. In base64, they fit a request of the default size."""
+SETTINGS_MAX = 256 * 1024
+"""Characters of a settings file that is changed key by key."""
+PATH_MAX = 1000
+FOLDER_DRAFTS_MAX = 100
+"""Drafts of one tenant."""
+FOLDER_DRAFT_ID = "[0-9A-Za-z-]{1,64}"
+
+FolderName = Annotated[str, Meta(min_length=1, max_length=200, pattern=rf"^[^\x00-\x1f\x7f/\\]*{END}")]
+FilePath = Annotated[str, Meta(min_length=1, max_length=PATH_MAX)]
+
+
+class Folder(Asked, frozen=True):
+    """An assignment's folder. A path that ends in a slash, with an empty text, is an empty folder in it.
+
+    Attributes:
+        name: that of the folder, which is the default title.
+        files: the texts of its files, by their paths.
+        files_base64: files that are not UTF-8.
+    """
+
+    name: FolderName
+    files: dict[FilePath, str] = msgspec.field(default_factory=dict)
+    files_base64: dict[FilePath, bytes] = msgspec.field(default_factory=dict)
+
+    @classmethod
+    def of(cls, name: str, contents: Mapping[str, bytes]) -> Folder:
+        """Return the folder with these files."""
+        texts = {}
+        for path, content in contents.items():
+            with suppress(UnicodeDecodeError):
+                texts[path] = content.decode()
+        return cls(name, texts, {path: content for path, content in contents.items() if path not in texts})
+
+    def encode_files(self) -> dict[str, bytes]:
+        """Return the contents of all files."""
+        return {path: text.encode() for path, text in self.files.items()} | self.files_base64
+
+
+class AuthoringLimits(msgspec.Struct, frozen=True):
+    """The names of the templates, and the limits of a folder.
+
+    Attributes:
+        has_platform: a learning platform is registered for your tenant.
+    """
+
+    templates: tuple[str, ...]
+    files_max: int
+    bytes_max: int
+    has_platform: bool = False
+
+
+class FolderAsked(Asked, frozen=True):
+    """The origin of a folder: exactly one of `template`, `archive` and `folder`.
+
+    Attributes:
+        template: one of those of `javacluster new`.
+        archive: a zip file.
+        name: that of the folder of a template or a zip file.
+    """
+
+    template: Name | UnsetType = UNSET
+    archive: bytes | UnsetType = UNSET
+    folder: Folder | UnsetType = UNSET
+    name: FolderName = "exercise"
+
+
+class FileUse(msgspec.Struct, frozen=True):
+    """The role of a file and the reason for it, as `javacluster grade --check` prints them."""
+
+    path: str
+    role: str
+    reason: str
+
+
+class OpenedFolder(msgspec.Struct, frozen=True):
+    """A folder, with what is known of it without running Java.
+
+    Attributes:
+        settings_file, statement_file: their paths; empty if it has none.
+        errors: why it is no assignment yet. `roles` is empty then.
+    """
+
+    folder: Folder
+    settings_file: str
+    statement_file: str
+    roles: tuple[FileUse, ...]
+    errors: tuple[str, ...]
+
+
+class SettingsChange(Asked, frozen=True):
+    """The text of an assignment.yml, and changes to it.
+
+    Attributes:
+        changes: the whole new value of some top-level keys; null removes a key.
+        answers: to doubts. Their settings are merged with those of the text, after `changes`.
+    """
+
+    text: Annotated[str, Meta(max_length=SETTINGS_MAX)]
+    changes: dict[Name, Any] = msgspec.field(default_factory=dict)
+    answers: tuple[Answer, ...] = ()
+
+
+class SettingsText(msgspec.Struct, frozen=True):
+    """An assignment.yml.
+
+    Attributes:
+        values: all its keys. A number or a truth value with an unusual spelling, such as `1.10`, is a text.
+        errors: why `publish` would refuse it.
+    """
+
+    text: str
+    values: dict[str, Any]
+    errors: tuple[str, ...]
+
+
+class StatementAsked(Asked, frozen=True):
+    """A statement in Markdown, and the paths of the files in its folder."""
+
+    markdown: str
+    paths: Annotated[tuple[FilePath, ...], Meta(max_length=FOLDER_FILES_MAX)] = ()
+
+
+class StatementPreview(msgspec.Struct, frozen=True):
+    """A statement as HTML without scripts. Each `data-attachment` in it is a path in the folder."""
+
+    html: str
+    warnings: tuple[str, ...]
+
+
+class FolderPublication(Asked, frozen=True):
+    """A folder that becomes a new exercise, or a new version of your exercise with this name.
+
+    Attributes:
+        revision: empty for a new exercise. Otherwise the exercise's `id`, a dot, and the number of the
+            version that was the newest when the editing began. If it does not match, the status is 409.
+        rules, course, course_id, parts: as in a `Publication`.
+        dry_run: check the folder and respond as for the publication, but store nothing.
+    """
+
+    name: Name
+    folder: Folder
+    revision: Text = ""
+    rules: RulesAsked = RulesAsked()
+    course: Name | UnsetType = UNSET
+    course_id: Name | UnsetType = UNSET
+    dry_run: bool = False
+    parts: PartNames | UnsetType = UNSET
+
+
+class CheckedTest(msgspec.Struct, frozen=True):
+    """A test of a checked folder.
+
+    Attributes:
+        points: null if only its group gives points.
+        input, output: what it gives and expects, as `grade --check` prints that; empty for a unit test.
+        derived: the solution has defined `output`.
+    """
+
+    name: str
+    kind: Literal["input", "call", "unit"]
+    hidden: bool
+    points: float | None
+    input: str = ""
+    output: str = ""
+    derived: bool = False
+
+
+class CheckReport(msgspec.Struct, frozen=True):
+    """The tests of a checked folder, and what students will see.
+
+    Attributes:
+        protected: its unit tests are protected.
+        points: where the points come from, as a sentence.
+        advice: on a time limit that fits the solution.
+        statement: as in a `StatementPreview`.
+        files, attachments: those in the students' editor, and the paths of the statement's public files.
+        faulty: the names of the faulty versions.
+        starter: what the unchanged starter code earns, as a sentence; empty if there is no such code.
+    """
+
+    title: str
+    points_max: float
+    protected: bool
+    points: str
+    warnings: tuple[str, ...]
+    advice: tuple[str, ...]
+    tests: tuple[CheckedTest, ...]
+    statement: str
+    files: tuple[PublicFile, ...]
+    attachments: tuple[str, ...]
+    faulty: tuple[str, ...]
+    roles: tuple[FileUse, ...]
+    starter: str = ""
+
+
+class PublishedFolder(msgspec.Struct, frozen=True):
+    """The result of a `FolderPublication`, with the `revision` for the next one."""
+
+    exercise: Exercise
+    revision: str
+    report: CheckReport
+
+
+class KeptFiles(msgspec.Struct, frozen=True):
+    """The folder of a version, with the `revision` for a `FolderPublication`."""
+
+    folder: Folder
+    version: int
+    revision: str
+
+
+class ArchiveAsked(Asked, frozen=True):
+    """A folder to pack into a zip file."""
+
+    folder: Folder
+
+
+class FolderDraftChange(Asked, frozen=True):
+    """Unpublished work. The gateway stores `content` without reading it.
+
+    Attributes:
+        revision: a new random text, or that of a request whose response was lost.
+        replaces: the revision that the sender has seen. If the draft has another one, the status is 409.
+    """
+
+    title: Text
+    content: str
+    revision: Name
+    replaces: Text = ""
+
+
+class FolderDraft(msgspec.Struct, frozen=True):
+    """Unpublished work, as it was sent."""
+
+    revision: str
+    content: str
+
+
+class FolderDraftSummary(msgspec.Struct, frozen=True):
+    """A draft without its content."""
+
+    id: str
+    title: str
+    revision: str
+    saved: datetime
+
+
+class FolderDraftList(msgspec.Struct, frozen=True):
+    """Your drafts, the newest first."""
+
+    drafts: tuple[FolderDraftSummary, ...]
+
+
+class NewName(Asked, frozen=True):
+    """Another name for an exercise. Its id and its links stay."""
+
+    name: Name
+
+
+class TrialLink(msgspec.Struct, frozen=True):
+    """A credential that works as a practice link for the newest version, whatever the rules are."""
+
+    credential: str
+    expires: datetime
+
+
+class ClassListAsked(Asked, frozen=True):
+    """A class list, as `javacluster courses links` takes it.
+
+    Attributes:
+        data: the bytes of a CSV file or a spreadsheet, or of rows that were copied from one.
+        id_column: the heading or the position of the column that identifies the students.
+        answers: yes or no, by the `key` of each question.
+        name_columns: the columns that together are a student's name, such as those of the first and the last
+            name; null to find them by their headings.
+    """
+
+    data: bytes
+    id_column: Text = ""
+    answers: Annotated[dict[str, bool], Meta(max_length=STUDENTS_MAX)] = msgspec.field(default_factory=dict)
+    name_columns: Annotated[tuple[Text, ...], Meta(max_length=10)] | None = None
+
+
+class Question(msgspec.Struct, frozen=True):
+    """A known ID with another name, or a known name with another ID. Is it the same person?
+
+    Attributes:
+        is_return: it asks instead whether to readmit a dropped student.
+    """
+
+    key: str
+    text: str
+    is_return: bool = False
+
+
+class ClassListPlan(msgspec.Struct, frozen=True):
+    """The changes that a class list would make to a course. To apply them, send them as `Enrolments`.
+
+    Attributes:
+        columns: the possible values of `id_column` and `name_columns`.
+        students: without those of `questions`, and those who stay dropped.
+        added: the number of new students.
+        errors: why this `id_column` gives no students.
+        name_columns: the columns that the names were read from.
+        sheet: the sheet of a spreadsheet that was read; empty for a CSV file.
+        other_sheets: the spreadsheet's other visible sheets.
+    """
+
+    columns: tuple[str, ...]
+    id_column: str
+    students: tuple[Enrolment, ...] = ()
+    added: int = 0
+    questions: tuple[Question, ...] = ()
+    warnings: tuple[str, ...] = ()
+    errors: tuple[str, ...] = ()
+    name_columns: tuple[str, ...] = ()
+    sheet: str = ""
+    other_sheets: tuple[str, ...] = ()

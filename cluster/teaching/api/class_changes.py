@@ -1,0 +1,78 @@
+"""Requests and responses that change a class: adopt, drop, readmit or erase students, remove an exercise."""
+
+from __future__ import annotations
+
+from typing import Annotated, Literal
+
+import msgspec
+from msgspec import Meta
+
+from cluster.api.schemas import Asked
+from cluster.teaching.api.exercises import STUDENTS_MAX, ChangedGrade, Name
+from cluster.teaching.api.gradebook import Id
+
+Action = Literal["adopt", "drop", "readmit", "erase"]
+StudentIds = Annotated[tuple[Name, ...], Meta(max_length=STUDENTS_MAX)]
+
+
+class StudentsChange(Asked, frozen=True):
+    """A change to students of a course.
+
+    Attributes:
+        action: `adopt` merges their links and work from outside any course into this one. `drop` locks them
+            out, and removes them from tables and exports until `readmit`. `erase` deletes all their data.
+        students: their ids. For `adopt`, none stands for all whose id and name both match.
+        dry_run: respond as for the change, but store nothing.
+    """
+
+    action: Action
+    students: StudentIds = ()
+    dry_run: bool = False
+
+
+class Erasure(Asked, frozen=True):
+    """Deletes all data of an exercise's students who are in no course.
+
+    Attributes:
+        erase: their ids.
+        dry_run: respond as for the change, but store nothing.
+    """
+
+    erase: StudentIds
+    dry_run: bool = False
+
+
+class ExerciseRemoval(Asked, frozen=True):
+    """Removes an exercise from a course, and deletes the course's attempts and drafts for it.
+
+    Attributes:
+        remove: the exercise's id.
+        dry_run: respond as for the change, but store nothing.
+    """
+
+    remove: Id
+    dry_run: bool = False
+
+
+class AffectedStudent(msgspec.Struct, frozen=True):
+    """A student, with the numbers of the attempts and drafts that a change concerns."""
+
+    id: str
+    name: str
+    attempts: int
+    drafts: int
+
+
+class ClassChange(msgspec.Struct, frozen=True):
+    """The effect of a change to a class.
+
+    Attributes:
+        description: the effect, as sentences for the teacher.
+        students: for the removal of an exercise, only those who have attempts or a draft.
+        changed_grades: those of adopted students, which the course's rules or their other attempts change.
+    """
+
+    description: str
+    students: tuple[AffectedStudent, ...]
+    warnings: tuple[str, ...] = ()
+    changed_grades: tuple[ChangedGrade, ...] = ()

@@ -1,0 +1,89 @@
+"""Requests and responses of drafts: the code that a student has not submitted yet."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Annotated
+
+import msgspec
+from msgspec import Meta
+
+from cluster.api.schemas import END, Asked
+from cluster.teaching.api.exercises import ATTEMPTS_MAX, STUDENT, SUBMISSION_FILES_MAX, Name
+
+DRAFT = f"{STUDENT}/draft"
+
+REPLACED_MAX = 50
+"""Revisions that one request may name."""
+
+Digest = Annotated[str, Meta(pattern=rf"^[0-9A-Za-z_-]{{1,64}}{END}")]
+
+
+class Draft(Asked, frozen=True, kw_only=True):
+    """A student's own files. The gateway grades them only if the teacher accepts the draft.
+
+    Attributes:
+        revision: chosen by the client. Drafts with other files, arguments or input need another one.
+        files: texts by their paths.
+        args, stdin: the arguments and the prepared input of Run, as they were typed.
+        attempt: the latest attempt that its author knows of; 0 for none.
+        version: the version of the exercise whose starter files its author knows of; 0 if that is unknown.
+        starter: the client's digests of these files, by their paths.
+    """
+
+    revision: Digest
+    files: Annotated[dict[Name, str], Meta(max_length=SUBMISSION_FILES_MAX)]
+    args: str = ""
+    stdin: str = ""
+    attempt: Annotated[int, Meta(ge=0, le=ATTEMPTS_MAX)] = 0
+    version: Annotated[int, Meta(ge=0, lt=2**31)] = 0
+    starter: dict[str, Digest] = msgspec.field(default_factory=dict)
+
+
+class DraftAsked(Asked, frozen=True, kw_only=True):
+    """A draft to store.
+
+    Attributes:
+        replaces: the revision that it was made from, and those that the client has sent since without a
+            response. If the gateway has a revision that is neither among these nor the draft's own, it
+            keeps that one, and responds with 409.
+    """
+
+    draft: Draft
+    replaces: Annotated[tuple[Digest, ...], Meta(max_length=REPLACED_MAX)] = ()
+
+
+class StoredDraft(msgspec.Struct, frozen=True):
+    """A student's draft on the gateway.
+
+    Attributes:
+        saved: when its files last changed; null if there is none.
+        draft: null if there is none, and in the response that confirms it.
+    """
+
+    saved: datetime | None = None
+    draft: Draft | None = None
+
+
+class ReviewedDraft(msgspec.Struct, frozen=True):
+    """A student's draft, as the teacher sees it.
+
+    Attributes:
+        saved: when its files last changed.
+        warnings: about accepting it, such as that it is late.
+    """
+
+    revision: str
+    saved: datetime
+    files: dict[str, str]
+    warnings: tuple[str, ...] = ()
+
+
+class DraftAcceptance(Asked, frozen=True):
+    """Stores a draft as an attempt with the draft's time, even after the deadline or beyond the limit.
+
+    Attributes:
+        revision: that of the `ReviewedDraft`. If the student has saved another, the response is 409.
+    """
+
+    revision: Digest

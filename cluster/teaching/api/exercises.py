@@ -1,0 +1,751 @@
+"""Requests and responses of exercises: `/v1/exercises` for teachers, and `/v1/student` for students."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Annotated, Literal
+
+import msgspec
+from msgspec import UNSET, Meta, UnsetType
+
+from cluster.api.assist import Ordinal, SourceName
+from cluster.api.doubts import Doubt
+from cluster.api.schemas import END, Args, Asked, FileName, Sha256, Stdin
+from cluster.limits import MIB
+from cluster.wire.windows import Display
+
+EXERCISES = "/v1/exercises"
+STUDENT = "/v1/student"
+ATTEMPTS = f"{STUDENT}/attempts"
+ATTACHMENTS = f"{STUDENT}/attachments"
+RUN = f"{STUDENT}/run"
+CONNECT = f"{STUDENT}/connect"
+DIAGNOSTICS = f"{STUDENT}/diagnostics"
+COMPLETIONS = f"{STUDENT}/completions"
+PAGE = "/exercises"
+"""A link is the gateway's URL, this path, the exercise's id, and after `#` a student's credential."""
+
+ID_DIGITS = 32
+SUBMISSION_BYTES_MAX = MIB
+"""Bytes of a student's request."""
+SUBMISSION_FILES_MAX = 200
+STUDENTS_MAX = 10_000
+"""Students of one exercise."""
+ATTEMPTS_MAX = 1000
+"""Submissions of one student to one exercise, including those that do not count."""
+STUDENT_BYTES_MAX = 32 * MIB
+"""Bytes of these with their results, so that one student cannot fill the quota of the class."""
+FREE_FAILURES = 2
+"""Submissions of one student that can't be graded, and use no attempt.
+
+A program can make its grading fail depending on a hidden test's input, and so learn a bit each time.
+"""
+
+TEXT_MAX = 200
+"""Characters of a name or an id."""
+
+Name = Annotated[str, Meta(min_length=1, max_length=TEXT_MAX, pattern=rf"^[^\x00-\x1f\x7f]*{END}")]
+Text = Annotated[str, Meta(max_length=TEXT_MAX, pattern=rf"^[^\x00-\x1f\x7f]*{END}")]
+Time = Annotated[datetime, Meta(tz=True)]
+AttemptCount = Annotated[int, Meta(ge=1, le=ATTEMPTS_MAX)]
+Percentage = Annotated[float, Meta(ge=0, le=100)]
+
+
+class Rules(msgspec.Struct, frozen=True):
+    """When and how often students may submit.
+
+    Attributes:
+        practice: the practice link works. Its submissions are not stored.
+        closed: nobody can run or submit code. Students still see their attempts.
+        opens: before this time, students see only the title.
+        deadline: a submission must be stored by this time.
+        attempts: graded submissions of each student; null for any number.
+        counts: the attempt that gives the grade.
+        reveal: from this time on, results have the details of hidden tests; null for never. They stay
+            hidden during the late period, and until a deadline of the student or the course has passed.
+        late_until: submissions are still accepted from the deadline until this time.
+        late_penalty: the percentage of its points that an attempt after the deadline loses.
+        release: from this time on, students and platforms get sealed results and marks; null for not yet.
+            It waits for the deadline and the late period unless `closed` is set, and for an extension.
+        closes: the time of `release`, present only if tests are sealed and there is no deadline. From then
+            on, no submission is accepted. It can't be set.
+    """
+
+    practice: bool = False
+    closed: bool = False
+    opens: datetime | None = None
+    deadline: datetime | None = None
+    attempts: int | None = None
+    counts: Literal["best", "last"] = "best"
+    reveal: datetime | None = None
+    late_until: datetime | None = None
+    late_penalty: float = 0.0
+    release: datetime | None = None
+    closes: datetime | UnsetType = UNSET
+
+    @property
+    def end(self) -> datetime | None:
+        """The last time at which a submission is accepted, even as late work; None if there is none."""
+        return self.deadline and max(self.deadline, self.late_until or self.deadline)
+
+
+class _KeywordRules(Asked, frozen=True, kw_only=True):
+    """Keyword-only rules, which follow the positional fields of each subclass."""
+
+    release: Time | UnsetType | None = UNSET
+
+
+class RulesAsked(_KeywordRules, frozen=True):
+    """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone."""
+
+    practice: bool | UnsetType = UNSET
+    closed: bool | UnsetType = UNSET
+    opens: Time | UnsetType | None = UNSET
+    deadline: Time | UnsetType | None = UNSET
+    attempts: AttemptCount | UnsetType | None = UNSET
+    counts: Literal["best", "last"] | UnsetType = UNSET
+    reveal: Time | UnsetType | None = UNSET
+    late_until: Time | UnsetType | None = UNSET
+    late_penalty: Percentage | UnsetType = UNSET
+
+
+class RulesChange(RulesAsked, frozen=True):
+    """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone.
+
+    Attributes:
+        dry_run: respond as for the change, with its warnings and changed grades, but store nothing.
+    """
+
+    dry_run: bool | UnsetType = UNSET
+
+
+CONTENT_REQUESTS = 3
+"""An exercise may be so many times as large as a request. Checkstyle's jars alone fill one."""
+
+UPLOADS_MAX = 100
+
+PartNames = Annotated[dict[Name, Name | None], Meta(max_length=1000)]
+
+
+class Publication(Asked, frozen=True):
+    """A new exercise, or a new version of your exercise with this name.
+
+    Attributes:
+        content: the verified assignment, as `javacluster publish` and the Python client encode it.
+        uploads: hashes of uploaded files that continue `content`, in order. They may be deleted afterwards.
+        course: adds it to your course of this name, which is created if necessary. If the exercise has
+            other students or courses too, the version and `rules` apply only to this course. Without it,
+            all courses that are not archived get the version.
+        dry_run: respond as for the publication, with its warnings and changed grades, but store nothing.
+        course_id: in place of `course`, a course that has the exercise already, such as a platform's.
+        parts: the new name of parts that a person marks, by their old one; null confirms a removal. It is
+            needed only for a `ChangedPart` with `needs_answer`, which otherwise causes a 409.
+        parts_version: `parts` is ignored unless this version is the newest, so that a repeated request does
+            not swap two names back.
+    """
+
+    name: Name
+    content: bytes
+    rules: RulesAsked = RulesAsked()
+    uploads: Annotated[tuple[Sha256, ...], Meta(max_length=UPLOADS_MAX)] = ()
+    course: Name | UnsetType = UNSET
+    dry_run: bool | UnsetType = UNSET
+    course_id: Name | UnsetType = UNSET
+    parts: PartNames | UnsetType = UNSET
+    parts_version: Annotated[int, Meta(ge=0)] | UnsetType = UNSET
+
+
+class Score(msgspec.Struct, frozen=True):
+    """A grade. Its maximum is not the exercise's if an older version gave it."""
+
+    points: float
+    points_max: float
+
+
+Effect = Literal["none", "gains", "loses", "new maximum"]
+
+
+class ChangedGrade(msgspec.Struct, frozen=True):
+    """The effect of a change on one student. If a course's maximum changes, it has the points of its table.
+
+    Attributes:
+        course, course_name: empty if the student is in no course.
+        before, after: null for no grade.
+    """
+
+    number: int
+    id: str
+    name: str
+    course: str
+    course_name: str
+    before: Score | None
+    after: Score | None
+    effect: Effect
+
+
+class ChangedPart(msgspec.Struct, frozen=True):
+    """A part that has marks, and that a publication renames or removes.
+
+    Attributes:
+        students: the number of those who have marks for it.
+        new_name: null if it is removed, or if it needs an answer.
+        needs_answer: the `parts` of the publication must name it. Until then, a preview treats it as removed.
+        candidates: the parts of the new version that no other part has become.
+    """
+
+    name: str
+    students: int
+    new_name: str | None
+    needs_answer: bool
+    candidates: tuple[str, ...]
+
+
+class ExerciseCourse(msgspec.Struct, frozen=True):
+    """A course that has an exercise.
+
+    Attributes:
+        platform: the learning platform; empty for a class list.
+        rules: those that apply in this course.
+        own_rules: the names of those that the course sets itself. Changing the exercise's leaves them.
+        version, title, points_max: those of the course's version.
+        students, attempts, outdated, manual, needs_release: as in `Exercise`, for this course.
+    """
+
+    id: str
+    name: str
+    platform: str
+    rules: Rules
+    own_rules: tuple[str, ...] = ()
+    version: int = 0
+    title: str = ""
+    points_max: float = 0.0
+    archived: bool = False
+    students: int = 0
+    attempts: int = 0
+    outdated: int = 0
+    manual: dict[str, float] | UnsetType = UNSET
+    needs_release: bool | UnsetType = UNSET
+
+
+class Exercise(msgspec.Struct, frozen=True):
+    """An exercise, as its teacher sees it.
+
+    Attributes:
+        version, title, points_max: those of the selected course's version, or else of the newest.
+        protected: its unit tests are protected.
+        attempts: the stored submissions of all students.
+        practice_credential: present if practice is on.
+        id_column: the column of the class list that has the students' ids; empty if it is not known.
+        outdated: the attempts that were graded with other tests than those of their course's version. Those
+            of archived courses do not count.
+        default_version: the version of the students in no course, and of the practice link.
+        warnings, changed_grades: the preview of a change or a publication; empty in other responses.
+        public_url: the address with which its links begin; absent unless `gateway.public_url` is set.
+        in_doubt: the students whose grade waits for your decision; absent if there are none.
+        doubts, notes: about its versions in use; present only after a `GET`, if there are any. While a
+            version has a doubt, each of its new attempts is in doubt. A note says what it can't protect.
+        manual: the parts that a person marks, with their maximums, which `points_max` includes.
+        needs_release: true if it has such parts or sealed tests; see `Rules`.
+        unmarked: the students who wait for marks. These three are absent if they do not apply.
+        changed_parts: present only after a publication or its dry run, if there are any.
+    """
+
+    id: str
+    name: str
+    title: str
+    version: int
+    points_max: float
+    protected: bool
+    rules: Rules
+    students: int
+    attempts: int
+    practice_credential: str | UnsetType = UNSET
+    id_column: str = ""
+    outdated: int = 0
+    courses: tuple[ExerciseCourse, ...] = ()
+    default_version: int = 0
+    warnings: tuple[str, ...] = ()
+    changed_grades: tuple[ChangedGrade, ...] = ()
+    public_url: str | UnsetType = UNSET
+    in_doubt: int | UnsetType = UNSET
+    doubts: tuple[Doubt, ...] | UnsetType = UNSET
+    notes: tuple[str, ...] | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET
+    needs_release: bool | UnsetType = UNSET
+    unmarked: int | UnsetType = UNSET
+    changed_parts: tuple[ChangedPart, ...] | UnsetType = UNSET
+
+
+class ExerciseList(msgspec.Struct, frozen=True):
+    """Your exercises, by name."""
+
+    exercises: tuple[Exercise, ...]
+
+
+class Enrolment(Asked, frozen=True, omit_defaults=True):
+    """A student of a class list.
+
+    Attributes:
+        id: identifies the student, in any letter case: a number, a login or an email address.
+        name: if it is empty, a known student keeps their name.
+        number: confirms that this is the known student with this `number`, who gets this id and name.
+        new: confirms that this is not the known student who has the same name.
+        rename: confirms another name for an unchanged id. With `id_column`, `number` alone does not.
+        readmit: confirms that a dropped student returns.
+    """
+
+    id: Name
+    name: Text = ""
+    number: Annotated[int, Meta(ge=0)] = 0
+    new: bool = False
+    rename: bool = False
+    readmit: bool = False
+
+
+class Enrolments(Asked, frozen=True, omit_defaults=True):
+    """Students who get a personal link. A known one keeps the link, unless it was revoked.
+
+    A known id with another name, a known name with another id, and a dropped student each need a confirmation
+    in their `Enrolment`. Without it, the request gets 409 and changes nothing.
+
+    Attributes:
+        id_column: the column of the class list that has the ids; the exercise or the course remembers it.
+    """
+
+    students: Annotated[tuple[Enrolment, ...], Meta(max_length=STUDENTS_MAX)]
+    id_column: Text = ""
+
+
+class StudentGrade(msgspec.Struct, frozen=True):
+    """A student's grade for an exercise.
+
+    Attributes:
+        attempt: the number of the attempt that counts; null if there are only manual points.
+        penalty: the points that were deducted for late work.
+        manual: the teacher has set the points.
+        kept: a regrade gave fewer points, and the earlier ones were kept.
+        unmarked: present only in a provisional grade: the parts whose points it lacks.
+    """
+
+    points: float
+    points_max: float
+    attempt: int | None = None
+    penalty: float = 0.0
+    manual: bool = False
+    kept: bool = False
+    unmarked: tuple[str, ...] | UnsetType = UNSET
+
+
+Cause = Literal["attempt", "regrade", "manual", "rules", "own_rules", "earlier_release"]
+
+
+class GradeChange(msgspec.Struct, frozen=True):
+    """A change of a student's grade.
+
+    Attributes:
+        points, points_max: the new grade; null if there is none any more.
+        cause: `own_rules` is a change for this student; `earlier_release` one whose cause is unknown.
+        description: the cause, for people.
+    """
+
+    time: datetime
+    points: float | None
+    points_max: float | None
+    cause: Cause
+    description: str
+
+
+class Adjustments(msgspec.Struct, frozen=True):
+    """The teacher's settings for one student. Null leaves the rule of the course, or the attempts' grade.
+
+    Attributes:
+        attempts: the number in all, not in addition.
+        points: manual points, which replace the grade. No penalty applies to them.
+        is_extension: the deadline of the class applies whenever it is later than `deadline`.
+    """
+
+    deadline: datetime | None = None
+    attempts: int | None = None
+    points: float | None = None
+    comment: str = ""
+    is_extension: bool = False
+
+
+class Student(msgspec.Struct, frozen=True):
+    """A student of an exercise, as the teacher sees them.
+
+    Attributes:
+        number: identifies the student in paths.
+        id: the id of the class list, or of the learning platform.
+        platform: the learning platform that sent the student; empty for a personal link.
+        attempts: the stored submissions; `pending` of them have no result yet.
+        counted: the number of the attempt that gives the grade; without a graded one, that of the last.
+        credential: of the personal link; absent if it is revoked, or if a platform sent the student.
+        undelivered: why the grade has not reached the platform; empty if it has, or if there is none.
+        points, points_max: those of `grade`.
+        course, course_name: empty if the student is in no course.
+        attempts_left: null for any number.
+        submitted: the time of the last attempt.
+        delivery: of the grade to the platform; `none` without a grade or a platform.
+        unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
+        extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
+        doubts: present while attempts in doubt could change the grade, which is null until you decide.
+        refused: those of `attempts` that were refused for a forbidden use, at no cost; absent if none.
+        unmarked, provisional: present while parts of the attempt that counts have no marks, and `grade` is
+            null: their names, and the points so far.
+        tests, marks: present if a person marks parts: the points of the attempt that counts, before a
+            penalty, for its tests and for each marked part.
+        marked_attempt: present while the attempt that counts is unmarked, and this other one has marks.
+        sealed: true while the student and the platform do not get the grade; otherwise absent.
+        outdated: true if a regrade could change the grade, because other tests have graded an attempt.
+        awaits_regrade: true while exports leave that grade empty: until you apply the regrade, or keep the
+            old points. Both are absent if they do not apply.
+    """
+
+    number: int
+    id: str
+    name: str
+    platform: str
+    revoked: bool
+    attempts: int
+    pending: int
+    counted: int | None
+    points: float | None
+    points_max: float | None
+    credential: str | UnsetType = UNSET
+    undelivered: str = ""
+    course: str = ""
+    course_name: str = ""
+    grade: StudentGrade | None = None
+    adjustments: Adjustments = Adjustments()
+    attempts_left: int | None = None
+    submitted: datetime | None = None
+    delivery: Literal["none", "waiting", "delivered", "failed"] = "none"
+    unsubmitted: datetime | UnsetType = UNSET
+    extension_overtaken: bool | UnsetType = UNSET
+    doubts: tuple[Doubt, ...] | UnsetType = UNSET
+    refused: int | UnsetType = UNSET
+    unmarked: tuple[str, ...] | UnsetType = UNSET
+    provisional: StudentGrade | UnsetType = UNSET
+    tests: float | UnsetType = UNSET
+    marks: dict[str, float] | UnsetType = UNSET
+    marked_attempt: int | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+    outdated: bool | UnsetType = UNSET
+    awaits_regrade: bool | UnsetType = UNSET
+
+    @property
+    def accepted_attempts(self) -> int:
+        """The number of attempts that tables show."""
+        return self.attempts - (self.refused or 0)
+
+    @property
+    def own_deadline(self) -> datetime | None:
+        """The student's own deadline, if it is the one that applies."""
+        return None if self.extension_overtaken else self.adjustments.deadline
+
+    @property
+    def remark(self) -> str:
+        """The student's state, for a table."""
+        remarks = []
+        if self.revoked:
+            remarks.append("revoked")
+        if self.pending:
+            remarks.append("being graded")
+        if self.doubts:
+            remarks.append("in doubt")
+        if self.unmarked:
+            remarks.append(f"unmarked: {' and '.join(self.unmarked)}")
+        if self.marked_attempt:
+            remarks.append(f"attempt {self.marked_attempt} was marked, but attempt {self.counted} counts now")
+        if self.outdated:
+            remarks.append("waits for the regrade" if self.awaits_regrade else "graded by an older version")
+        if self.unsubmitted:
+            remarks.append("draft not submitted")
+        if self.undelivered:
+            remarks.append(f"grade not delivered: {self.undelivered}")
+        return ", ".join(remarks)
+
+
+class StudentList(msgspec.Struct, frozen=True):
+    """The students of an exercise, in the order in which they were added."""
+
+    students: tuple[Student, ...]
+
+
+class SubmittedFiles(Asked, frozen=True):
+    """A submission.
+
+    Attributes:
+        files: the texts of sources and data files, by their paths.
+        files_base64: files that are not UTF-8.
+    """
+
+    files: Annotated[dict[Name, str], Meta(max_length=SUBMISSION_FILES_MAX)] = msgspec.field(
+        default_factory=dict
+    )
+    files_base64: Annotated[dict[Name, bytes], Meta(max_length=SUBMISSION_FILES_MAX)] = msgspec.field(
+        default_factory=dict
+    )
+
+
+class StudentSources(Asked, frozen=True, kw_only=True):
+    """A student's own files. The exercise adds its locked files, and chooses the JDK and the libraries.
+
+    Attributes:
+        files: texts by their paths. A locked file replaces one with its path.
+    """
+
+    files: Annotated[dict[FileName, str], Meta(max_length=SUBMISSION_FILES_MAX)]
+
+
+class StudentCursor(StudentSources, frozen=True, kw_only=True):
+    """A student's own files, and the cursor in them as in a `CompletionsRequest`."""
+
+    file: SourceName
+    line: Ordinal
+    column: Ordinal
+
+
+class StudentProgram(StudentSources, frozen=True, kw_only=True, omit_defaults=True):
+    """A program that a student tries, with fields of a `RunRequest`. The exercise sets the limits.
+
+    Attributes:
+        unit_tests: run the JUnit tests among the student's files, if the exercise grades them.
+    """
+
+    main_class: Annotated[str, Meta(max_length=1000)] = ""
+    args: Args | UnsetType = UNSET
+    stdin: Stdin | UnsetType = UNSET
+    return_files: bool = False
+    unit_tests: bool = False
+    display: Display | UnsetType = UNSET
+
+
+class GradedTest(msgspec.Struct, frozen=True):
+    """A test of an attempt. A hidden one has no `message`, `location` and `title` until it is revealed.
+
+    Attributes:
+        group: its class, if it is a unit test.
+        verdict: while it is hidden, only `passed`, `failed` or `skipped`, except in a problem package.
+        points, points_max: null if only its group gives points.
+        location: such as `Bank.java:7`.
+        title: its input or call in one line, if its name is only a number; otherwise empty.
+    """
+
+    name: str
+    group: str
+    verdict: str
+    passed: bool
+    points: float | None
+    points_max: float | None
+    hidden: bool = False
+    message: str = ""
+    location: str = ""
+    title: str = ""
+
+
+class GradedGroup(msgspec.Struct, frozen=True):
+    """Tests that earn points only together."""
+
+    name: str
+    points: float
+    points_max: float
+
+
+class GradedFinding(msgspec.Struct, frozen=True):
+    """A remark on a line of a source. Line 0 stands for the whole file."""
+
+    file: str
+    line: int
+    message: str
+
+
+class GradedPart(msgspec.Struct, frozen=True):
+    """A part of the score besides the teacher's tests: the student's own tests, style, or code rules.
+
+    Attributes:
+        points: negative for a deduction.
+        passed: nothing is missing or deducted.
+        summary: one line.
+        details: further lines.
+    """
+
+    name: str
+    points: float
+    points_max: float
+    passed: bool
+    summary: str = ""
+    details: tuple[str, ...] = ()
+    findings: tuple[GradedFinding, ...] = ()
+
+
+class AttemptResult(msgspec.Struct, frozen=True):
+    """The grade of an attempt.
+
+    Attributes:
+        points: null if it could not be graded, or is in doubt. `message` then says why.
+        message: the main remark, such as that a class is missing.
+        compiler: the compiler's messages; without points, the lines that have a forbidden use.
+        tests: failures first. Tests that a missing class keeps from running are left out.
+        feedback: all of this as text.
+    """
+
+    points: float | None
+    points_max: float
+    message: str = ""
+    compiler: str = ""
+    notes: tuple[str, ...] = ()
+    tests: tuple[GradedTest, ...] = ()
+    groups: tuple[GradedGroup, ...] = ()
+    feedback: str = ""
+    parts: tuple[GradedPart, ...] = ()
+
+
+DoubtState = Literal["open", "correctable"]
+
+
+class _AttemptState(msgspec.Struct, frozen=True, kw_only=True):
+    """Keyword-only fields, which follow the positional ones of each subclass."""
+
+    kept: float | None = None
+    returned: bool = False
+    late: bool = False
+    accepted: bool | UnsetType = UNSET
+    doubt: DoubtState | UnsetType = UNSET
+    after_penalty: float | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+
+
+class AttemptSummary(_AttemptState, frozen=True):
+    """A submission.
+
+    Attributes:
+        number: from 1 for each student; 0 for practice.
+        version: that of the exercise by which it is graded.
+        status: `ungraded` attempts give no grade. One without `points_max` uses no attempt.
+        points: without the penalty for late work.
+        after_penalty: these points with the penalty; absent if none applies.
+        kept: the points before a regrade, if they were higher and still count.
+        returned: the teacher has given this attempt back, so it does not count towards the limit.
+        late: it was submitted after the student's deadline.
+        accepted: true if it is a draft that the teacher has accepted; otherwise absent.
+        doubt: present if it is `ungraded` until the teacher decides. An `open` one uses an attempt. A
+            `correctable` one has a forbidden use: it uses no attempt, and the next submission replaces it.
+        sealed: true while its student gets only the visible tests. It is then `graded`, without any points.
+    """
+
+    number: int
+    version: int
+    created: datetime
+    status: Literal["pending", "graded", "ungraded"]
+    points: float | None = None
+    points_max: float | None = None
+
+
+class AttemptTimeout(msgspec.Struct, frozen=True):
+    """A test has reached its time limit, while the other tests still run.
+
+    Attributes:
+        location: the student's line, such as `Bank.java:7`; empty if it is unknown or secret.
+    """
+
+    location: str = ""
+
+
+class LineComment(msgspec.Struct, frozen=True):
+    """A marker's comment on a line of a submitted file. Line 0 stands for the whole file."""
+
+    file: str
+    line: int
+    text: str
+    author: str
+
+
+class Marks(msgspec.Struct, frozen=True):
+    """The points and comments that markers have given an attempt.
+
+    Attributes:
+        points, maximums: those of each marked part. The points follow a change of the maximum.
+        revision: counts the changes, from 1. `author` made the last one, at `time`.
+        authors: who has given each part its points; absent or incomplete for marks from release 0.11.0.
+    """
+
+    points: dict[str, float]
+    maximums: dict[str, float]
+    comments: tuple[LineComment, ...]
+    revision: int
+    author: str
+    time: datetime
+    authors: dict[str, str] | UnsetType = UNSET
+
+
+class Attempt(AttemptSummary, frozen=True):
+    """A submission with its result, which is null while it is pending. A response to `POST` has no files.
+
+    Attributes:
+        timeout: present only while it is pending, from its first timeout on.
+        marks: present if it has any. Its student gets them once the grade is complete and released.
+        marks_after_penalty: the points of `marks` with the penalty for late work; absent if none applies.
+    """
+
+    result: AttemptResult | None = None
+    submission: SubmittedFiles | None = None
+    timeout: AttemptTimeout | UnsetType = UNSET
+    marks: Marks | UnsetType = UNSET
+    marks_after_penalty: dict[str, float] | UnsetType = UNSET
+
+
+class PublicFile(msgspec.Struct, frozen=True):
+    """A file that students see. `text` is null if it is not UTF-8."""
+
+    name: str
+    text: str | None
+    locked: bool
+
+
+class StudentView(msgspec.Struct, frozen=True):
+    """An exercise, as the owner of a credential sees it.
+
+    Attributes:
+        student: the student's name; null for practice.
+        refusal: why no submission is accepted now; empty if one is.
+        attempts_left: null for any number.
+        now: the time by which the rules were applied.
+        statement: HTML without scripts, made from Markdown. It and `files` are empty before it opens.
+        grades_tests: the student's own JUnit tests earn points; false before it opens.
+        rules: those that apply to this student.
+        comment: the teacher's, as plain text.
+        history: the changes of `grade`, oldest first.
+        has_jars: the student's runs get jars, which may open windows; false before it opens.
+        language: the statement's, such as `de`; empty before it opens, or if the teacher has named none.
+        in_doubt: true while `grade` is null until the teacher decides; otherwise absent.
+        sealed: true while `grade`, `comment` and `history` are withheld; otherwise absent.
+        release: the time at which that ends; absent if it is not known.
+        unmarked: true while `grade` is null after the release, because marks are missing; otherwise absent.
+        manual: the parts that a person marks, with their maximums; absent if there are none.
+    """
+
+    id: str
+    title: str
+    version: int
+    points_max: float
+    rules: Rules
+    student: str | None
+    refusal: str
+    attempts_left: int | None
+    attempts: tuple[AttemptSummary, ...]
+    now: datetime
+    statement: str = ""
+    files: tuple[PublicFile, ...] = ()
+    grades_tests: bool = False
+    grade: StudentGrade | None = None
+    comment: str = ""
+    history: tuple[GradeChange, ...] = ()
+    has_jars: bool = False
+    language: str = ""
+    in_doubt: bool | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+    release: datetime | UnsetType = UNSET
+    unmarked: bool | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET

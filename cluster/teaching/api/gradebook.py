@@ -1,0 +1,554 @@
+"""Requests and responses of the gradebook: single students, regrades, courses and teachers' links."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Annotated, Literal
+
+import msgspec
+from msgspec import UNSET, Meta, UnsetType
+
+from cluster.api.schemas import END, Asked
+from cluster.teaching.api.exercises import (
+    ID_DIGITS,
+    STUDENT,
+    AttemptCount,
+    AttemptSummary,
+    ChangedGrade,
+    Effect,
+    Exercise,
+    GradeChange,
+    Marks,
+    Name,
+    Rules,
+    RulesChange,
+    Student,
+    StudentGrade,
+    Text,
+    Time,
+)
+from cluster.teaching.api.exercises import Score as Score
+
+COURSES = "/v1/courses"
+TEACHER = "/v1/teacher"
+TEACHER_LINKS = f"{TEACHER}/links"
+OFFERS = f"{TEACHER}/offers"
+OWN_COURSE = f"{STUDENT}/course"
+TEACHER_PAGE = "/teach"
+"""A teacher's link is the gateway's URL, this path, and after `#` the credential."""
+COURSE_PAGE = "/courses"
+"""A student's link for a course is the gateway's URL, this path, its id, and after `#` the credential."""
+
+COMMENT_MAX = 4000
+"""Characters of a teacher's comment."""
+LINE_COMMENTS_MAX = 200
+"""Comments on the lines of one attempt, and those that are offered for reuse."""
+LINK_S = 12 * 3600
+LINK_MAX_S = 7 * 24 * 3600
+"""The longest lifetime of a teacher's link."""
+SHIFT_DAYS_MAX = 100 * 366
+"""The largest shift of a copied course's times."""
+
+Id = Annotated[str, Meta(pattern=rf"^[0-9a-f]{{{ID_DIGITS}}}{END}")]
+_LINES = rf"^[^\x00-\x08\x0b-\x1f\x7f]*{END}"
+Comment = Annotated[str, Meta(max_length=COMMENT_MAX, pattern=_LINES)]
+Table = list[list[str | float | None]]
+CourseRule = Literal[
+    "closed", "opens", "deadline", "attempts", "counts", "reveal", "late_until", "late_penalty", "release"
+]
+
+
+class Task(msgspec.Struct, frozen=True):
+    """The marks by which a new version of an exercise can be told from a different task.
+
+    Attributes:
+        files: the paths of the files that students edit, sorted.
+        shown, unprotected: its `--show` and `--unprotected`, or the keys of assignment.yml for them.
+    """
+
+    title: str
+    files: tuple[str, ...]
+    shown: tuple[str, ...] = ()
+    unprotected: bool = False
+
+
+class CourseRulesAsked(RulesChange, frozen=True):
+    """Changes to the rules of an exercise in one course. `practice` is refused: it belongs to no course.
+
+    Attributes:
+        inherit: the rules that follow the exercise's again.
+    """
+
+    inherit: Annotated[tuple[CourseRule, ...], Meta(max_length=20)] = ()
+
+
+class AdjustmentValues(Asked, frozen=True):
+    """Some of the `Adjustments` of a student."""
+
+    deadline: Time | UnsetType | None = UNSET
+    attempts: AttemptCount | UnsetType | None = UNSET
+    points: Annotated[float, Meta(ge=0, le=1e12)] | UnsetType | None = UNSET
+    comment: Comment | UnsetType | None = UNSET
+
+
+class AdjustmentsAsked(AdjustmentValues, frozen=True):
+    """Changes to the `Adjustments` of a student. Those that are left out stay, and null removes one.
+
+    Attributes:
+        is_extension: `deadline` is an extension even if it is before the class's. A later one always is.
+        expected: the values that you have seen. If someone has changed one since, the response is 409.
+        author: your name, for the history of the grade, which the student reads too. The name in a link
+            replaces it.
+        dry_run: respond as for the change, with its warnings and the changed grade, but store nothing.
+    """
+
+    is_extension: bool | UnsetType = UNSET
+    expected: AdjustmentValues | UnsetType = UNSET
+    author: Text | UnsetType = UNSET
+    dry_run: bool | UnsetType = UNSET
+
+
+class StudentDetails(msgspec.Struct, frozen=True):
+    """A student of an exercise, with the attempts and the changes of the grade, oldest first.
+
+    Attributes:
+        rules: those that apply to this student.
+        warnings: for the teacher, such as that others see the hidden tests before this student's deadline.
+        points_max: that of this student's version.
+        changed_grades: the effect of a change; empty in other responses.
+        punctual_draft: the time of the last draft from before the deadline, if it was not submitted in time,
+            and the student has edited it since.
+        manual: the parts of this student's version that a person marks; absent if there are none.
+    """
+
+    student: Student
+    rules: Rules
+    attempts: tuple[AttemptSummary, ...]
+    history: tuple[GradeChange, ...]
+    warnings: tuple[str, ...] = ()
+    points_max: float = 0.0
+    changed_grades: tuple[ChangedGrade, ...] = ()
+    punctual_draft: datetime | UnsetType = UNSET
+    manual: dict[str, float] | UnsetType = UNSET
+
+
+class LineCommentAsked(Asked, frozen=True):
+    """A comment on a line of a submitted file. Line 0 stands for the whole file."""
+
+    file: Name
+    line: Annotated[int, Meta(ge=0)]
+    text: Annotated[str, Meta(min_length=1, max_length=2000, pattern=_LINES)]
+
+
+class MarksAsked(Asked, frozen=True):
+    """Changes to the `Marks` of an attempt.
+
+    Attributes:
+        revision: the one that you have read; 0 if there were no marks. If someone has saved another one
+            since, the response is 409.
+        points: by the parts' names. Those that are left out stay, and null removes one.
+        comments: replaces all comments.
+        author: as in `AdjustmentsAsked`.
+    """
+
+    revision: Annotated[int, Meta(ge=0)]
+    points: dict[Name, Annotated[float, Meta(ge=0)] | None] | UnsetType = UNSET
+    comments: Annotated[tuple[LineCommentAsked, ...], Meta(max_length=LINE_COMMENTS_MAX)] | UnsetType = UNSET
+    author: Text | UnsetType = UNSET
+
+
+class MarkedAttempt(msgspec.Struct, frozen=True):
+    """The saved marks, their student with the new grade, and a warning if another attempt counts."""
+
+    marks: Marks
+    student: Student
+    warnings: tuple[str, ...]
+
+
+class CommentList(msgspec.Struct, frozen=True):
+    """The texts of an exercise's line comments, the most frequent first."""
+
+    comments: tuple[str, ...]
+
+
+class GradebookColumn(msgspec.Struct, frozen=True):
+    """A test, or a further part of the score, such as style.
+
+    Attributes:
+        passed: the students who pass it in the attempt that counts.
+    """
+
+    group: str
+    name: str
+    hidden: bool
+    passed: int
+
+
+class GradebookRow(msgspec.Struct, frozen=True):
+    """A student's row.
+
+    Attributes:
+        outcomes: a character for each column: `1` passed, `0` failed, `-` not run. Empty without a graded
+            attempt.
+    """
+
+    student: Student
+    outcomes: str
+
+
+class Gradebook(msgspec.Struct, frozen=True):
+    """The students of an exercise by its tests.
+
+    Attributes:
+        rules: those of the selected course, or else of the exercise.
+        graded: the students with a graded attempt; a pass rate is `passed` divided by this.
+        mean: of the grades, out of the exercise's maximum; absent if there are none.
+        export: with `?export=1`, the header and the rows of a CSV file.
+    """
+
+    exercise: Exercise
+    rules: Rules
+    columns: tuple[GradebookColumn, ...]
+    graded: int
+    rows: tuple[GradebookRow, ...]
+    now: datetime
+    export: Table | UnsetType = UNSET
+    mean: float | UnsetType = UNSET
+
+
+class RegradedStudent(msgspec.Struct, frozen=True):
+    """The effect of a regrade on one student.
+
+    Attributes:
+        before, after: null for no grade, as while parts are unmarked.
+        after_kept: the grade with `keep_higher`.
+        failure: why an attempt got no new points. The regrade then leaves this student as they are.
+        effect, effect_kept: `before` compared with `after`, and with `after_kept`.
+        in_doubt: true if the student has no grade afterwards until you decide; otherwise absent.
+        change, change_kept: the points gained, out of the new maximum; present if both grades exist.
+        remark, remark_kept: present otherwise, such as `attempt 2 will count, and needs marks`.
+    """
+
+    number: int
+    id: str
+    name: str
+    course: str
+    course_name: str
+    before: StudentGrade | None
+    after: StudentGrade | None
+    after_kept: StudentGrade | None
+    failure: str = ""
+    effect: Effect = "none"
+    effect_kept: Effect = "none"
+    in_doubt: bool | UnsetType = UNSET
+    change: float | UnsetType = UNSET
+    change_kept: float | UnsetType = UNSET
+    remark: str | UnsetType = UNSET
+    remark_kept: str | UnsetType = UNSET
+
+
+class Regrade(msgspec.Struct, frozen=True):
+    """The regrade of an exercise, or of one of its courses.
+
+    Attributes:
+        state: `running` and `ready` change no grade. After a confirmation it is `applying`, and then `none`.
+        version: that of the selected course, or else the newest. Each course is regraded with its own.
+        attempts: those that take part and are not yet applied; `pending` of them have no new result yet.
+        students: those who take part and have all their results, also if their grade stays.
+        restorable: those who would gain if an earlier regrade had kept the higher points.
+        outdated: as in `Exercise`.
+    """
+
+    state: Literal["none", "running", "ready", "applying"]
+    version: int
+    attempts: int
+    pending: int
+    students: tuple[RegradedStudent, ...]
+    restorable: tuple[RegradedStudent, ...] = ()
+    outdated: int = 0
+
+
+class RegradeConfirmation(Asked, frozen=True):
+    """Applies a regrade to each student as soon as all their attempts have a new result.
+
+    Attributes:
+        version: that of the `Regrade`. If the exercise has a newer one, the request is refused.
+        keep_higher: an attempt keeps its earlier points if they are higher.
+        give_back: the regraded attempts no longer count towards the limit of attempts.
+        restore_higher: confirm no regrade, but give the `restorable` students their higher points back.
+        keep_old: discard the regrade, and let the results of older versions stand for this version.
+    """
+
+    version: Annotated[int, Meta(ge=1)]
+    keep_higher: bool = False
+    give_back: bool = False
+    restore_higher: bool | UnsetType = UNSET
+    keep_old: bool | UnsetType = UNSET
+
+
+class CourseAsked(Asked, frozen=True):
+    """A course with a class list. If you have one of this name, you get that."""
+
+    name: Name
+
+
+class CourseChange(Asked, frozen=True):
+    """A change of a course.
+
+    Attributes:
+        archived: see `Course`. Unarchiving keeps the versions, the rules and the grades, and reopens the
+            exercises that archiving has closed.
+        dry_run: respond as for the change, but store nothing.
+    """
+
+    archived: bool
+    dry_run: bool | UnsetType = UNSET
+
+
+class CourseCopyAsked(Asked, frozen=True):
+    """A new course with the exercises, versions and rules of another, and without students.
+
+    Attributes:
+        days: shifts each time of the rules. They keep their time of day in `zone`.
+        zone: a name such as `Europe/Berlin`.
+        dry_run: respond as for the copy, but store nothing.
+    """
+
+    name: Name
+    days: Annotated[int, Meta(ge=-SHIFT_DAYS_MAX, le=SHIFT_DAYS_MAX)]
+    zone: Annotated[str, Meta(max_length=64, pattern=rf"^[A-Za-z0-9_+/-]+{END}")]
+    dry_run: bool | UnsetType = UNSET
+
+
+class Course(msgspec.Struct, frozen=True):
+    """A class list and its exercises, or a course of a learning platform.
+
+    Attributes:
+        name: unique among class lists. A platform's course has its title, which may be repeated.
+        platform: the learning platform; empty for a class list.
+        id_column: the column of the class list that has the students' ids; empty if it is not known.
+        archived: its exercises are closed, and nothing changes its versions, rules or grades.
+        warnings: the regrades, drafts and extensions that archiving leaves unfinished; present only in the
+            response to archiving, if there are any.
+        public_url: the address with which its links begin; absent unless `gateway.public_url` is set.
+    """
+
+    id: str
+    name: str
+    platform: str
+    students: int
+    exercises: int
+    id_column: str = ""
+    archived: bool = False
+    warnings: tuple[str, ...] | UnsetType = UNSET
+    public_url: str | UnsetType = UNSET
+
+
+class CourseList(msgspec.Struct, frozen=True):
+    """Your courses, by name."""
+
+    courses: tuple[Course, ...]
+
+
+class CourseExercise(msgspec.Struct, frozen=True):
+    """An exercise of a course, with the version and the rules that apply there."""
+
+    id: str
+    name: str
+    title: str
+    points_max: float
+    rules: Rules
+    version: int = 0
+
+
+class CourseCopy(msgspec.Struct, frozen=True):
+    """A copied course, with warnings such as that a time is still in the past."""
+
+    course: Course
+    exercises: tuple[CourseExercise, ...]
+    warnings: tuple[str, ...]
+
+
+class CourseStudent(msgspec.Struct, frozen=True):
+    """A student of a course.
+
+    Attributes:
+        number: identifies the student in the course's paths; 0 for a platform's student.
+        scores: one for each exercise of the course; null without a grade.
+        credential: of the link for the course; absent if it is revoked, or if a platform sent the student.
+        points, total: the scores out of the maximums of the course's versions, and their sum.
+        unsubmitted: for each exercise, whether a draft has new work since the last attempt.
+        in_doubt: the positions of the exercises whose grade waits for your decision; absent if there are
+            none.
+        unmarked: the same for the exercises that wait for marks.
+        ungraded: the same for the other exercises that have an attempt, and no grade yet.
+        unadopted: the same for those whose only work is under the student's link from outside the course.
+        outdated, awaits_regrade: the same for the grades that have these states; see `Student`.
+        unfinished: true if there is one of these positions, besides `outdated`. `total` is then only the sum
+            so far, and tables and exports have no total.
+    """
+
+    number: int
+    id: str
+    name: str
+    revoked: bool
+    scores: tuple[Score | None, ...]
+    credential: str | UnsetType = UNSET
+    points: tuple[float | None, ...] = ()
+    total: float = 0.0
+    unsubmitted: tuple[bool, ...] = ()
+    in_doubt: tuple[int, ...] | UnsetType = UNSET
+    unmarked: tuple[int, ...] | UnsetType = UNSET
+    ungraded: tuple[int, ...] | UnsetType = UNSET
+    unadopted: tuple[int, ...] | UnsetType = UNSET
+    outdated: tuple[int, ...] | UnsetType = UNSET
+    awaits_regrade: tuple[int, ...] | UnsetType = UNSET
+    unfinished: bool | UnsetType = UNSET
+
+
+class CourseTable(msgspec.Struct, frozen=True):
+    """The grades of a term. Exercises and students are in the order in which they were added.
+
+    Attributes:
+        export: with `?export=1`, the header and the rows of a CSV file.
+        dropped: the students who are no longer in `students`, and whose work is kept.
+        adoptable: the students who also have a link for one of the exercises outside any course.
+        points_max: the sum of the exercises' maximums.
+        means: for each exercise, the mean of the `points` of `students`; null if there are none.
+    """
+
+    course: Course
+    exercises: tuple[CourseExercise, ...]
+    students: tuple[CourseStudent, ...]
+    export: Table | UnsetType = UNSET
+    dropped: tuple[CourseStudent, ...] = ()
+    adoptable: int = 0
+    points_max: float = 0.0
+    means: tuple[float | None, ...] = ()
+
+
+class OwnExercise(msgspec.Struct, frozen=True):
+    """An exercise of a course, as a student sees it.
+
+    Attributes:
+        rules: those that apply to this student.
+        refusal: why no submission is accepted now; empty if one is.
+        credential: opens the exercise.
+        unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
+        in_doubt, sealed, unmarked: as in a `StudentView`.
+    """
+
+    id: str
+    title: str
+    points_max: float
+    rules: Rules
+    refusal: str
+    attempts: int
+    attempts_left: int | None
+    grade: StudentGrade | None
+    comment: str
+    credential: str
+    unsubmitted: datetime | UnsetType = UNSET
+    in_doubt: bool | UnsetType = UNSET
+    sealed: bool | UnsetType = UNSET
+    unmarked: bool | UnsetType = UNSET
+
+
+class CourseView(msgspec.Struct, frozen=True):
+    """A course, as the owner of a credential sees it.
+
+    Attributes:
+        total: the sum of the grades, out of the maximums of the course's versions.
+        unfinished: true if `total` leaves out exercises whose grade is sealed or still to come, with their
+            maximums; otherwise absent.
+    """
+
+    id: str
+    name: str
+    student: str
+    exercises: tuple[OwnExercise, ...]
+    now: datetime
+    total: Score | UnsetType = UNSET
+    unfinished: bool | UnsetType = UNSET
+
+
+class TeacherLinkAsked(Asked, frozen=True):
+    """A link to the teacher's page, for an exercise, for a course, or for an exercise in one course.
+
+    Attributes:
+        assistant: the link can't change the course itself: its students, its exercises, or its archiving.
+        name: that of the person who gets the link. It is signed, and is the author of each change.
+            The link is then an `Invitation`, which you can revoke.
+    """
+
+    exercise: Id | UnsetType = UNSET
+    course: Id | UnsetType = UNSET
+    valid_s: Annotated[int, Meta(ge=1, le=LINK_MAX_S)] = LINK_S
+    assistant: bool | UnsetType = UNSET
+    name: Name | UnsetType = UNSET
+
+
+class TeacherLink(msgspec.Struct, frozen=True):
+    """The credential of a teacher's link."""
+
+    credential: str
+    expires: datetime
+
+
+class Invitation(msgspec.Struct, frozen=True):
+    """A teacher's link with a name. One of `exercise` and `course` may be empty."""
+
+    id: str
+    exercise: str
+    course: str
+    name: str
+    expires: datetime
+
+
+class InvitationList(msgspec.Struct, frozen=True):
+    """The invitations that have not expired, and are not revoked."""
+
+    invitations: tuple[Invitation, ...]
+
+
+INVITATIONS_MAX = 1000
+"""Valid invitations of one tenant."""
+
+OFFERED_MAX = 200
+"""Exercises of one offer."""
+
+
+class OfferAsked(Asked, frozen=True):
+    """The exercises that one course of a learning platform may use."""
+
+    exercises: Annotated[tuple[Id, ...], Meta(min_length=1, max_length=OFFERED_MAX)]
+
+
+class Offer(msgspec.Struct, frozen=True):
+    """A code that an instructor enters in a learning platform. It works once, and only until it `expires`.
+
+    The instructor's course keeps the exercises until they are removed from it.
+    """
+
+    code: str
+    expires: datetime
+
+
+class TeacherView(msgspec.Struct, frozen=True):
+    """The exercises that a teacher's link opens.
+
+    Attributes:
+        course: null unless the link is limited to one.
+        exercise: the id of the exercise to which the link is limited; empty if it opens the whole course.
+        assistant, name: see `TeacherLinkAsked`; present if the link has them.
+        warnings: present if the quota for exercises is nearly full, or full.
+    """
+
+    course: Course | None
+    exercise: str
+    exercises: tuple[Exercise, ...]
+    expires: datetime
+    now: datetime
+    assistant: bool | UnsetType = UNSET
+    warnings: tuple[str, ...] | UnsetType = UNSET
+    name: str | UnsetType = UNSET

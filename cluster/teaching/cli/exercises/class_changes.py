@@ -1,0 +1,154 @@
+"""The commands that change a class: adopt, drop, readmit or erase students, and remove an exercise."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
+
+import click
+
+from cluster.cli.json_output import confirm, extend_fields, json_option, print_json
+from cluster.cli.options import combine
+from cluster.cli.printing import print_warnings
+from cluster.errors import ConfigError
+from cluster.formatting import shown
+from cluster.teaching.api.class_changes import Action, ClassChange
+from cluster.teaching.cli.exercises.tables import format_points
+from cluster.teaching.cli.exercises.targets import (
+    CourseTarget,
+    Target,
+    course_argument,
+    exercise_argument,
+    find_target,
+    select_owner,
+    select_students,
+)
+
+_Change = Callable[..., ClassChange]
+"""Takes the keyword `dry_run`."""
+
+_confirmation_options = combine(
+    click.option("--yes", is_flag=True, help="Do not ask for confirmation."),
+    click.option("--dry-run", is_flag=True, help="Show the effect, but change nothing."),
+    json_option,
+)
+_students_argument = click.argument("students", metavar="STUDENT...", nargs=-1)
+
+
+def _print_change(change: ClassChange) -> None:
+    click.echo(shown(change.description))
+    for each in change.changed_grades:
+        click.echo(shown(f"  {each.id}: {format_points(each.before)} to {format_points(each.after)}"))
+    print_warnings(change.warnings)
+
+
+def _apply(change: _Change) -> None:
+    applied = change(dry_run=False)
+    _print_change(applied)
+    print_json(extend_fields(applied, applied=True))
+
+
+def _confirm_and_apply(change: _Change, *, yes: bool, dry_run: bool, needs_students: bool = True) -> None:
+    if yes and not dry_run:
+        _apply(change)
+        return
+    preview = change(dry_run=True)
+    _print_change(preview)
+    if dry_run or (needs_students and not preview.students):
+        click.echo("Nothing was changed")
+        print_json(extend_fields(preview, applied=False))
+        return
+    confirm("Continue? In a script, pass --yes.", abort=True)
+    applied = change(dry_run=False)
+    click.echo("Done")
+    print_json(extend_fields(applied, applied=True))
+
+
+def _find_ids(target: CourseTarget, students: Sequence[str]) -> list[str]:
+    """Return the IDs of the arguments, or that of the link's owner."""
+    if bool(target.credential) == bool(students):
+        raise click.UsageError("Pass either COURSE and the students' IDs, or only one student's link.")
+    known = [*target.table.students, *target.table.dropped]
+    if target.credential:
+        return [select_owner(known, target.credential).id]
+    return [select_students(known, each, "courses grades")[0].id for each in students]
+
+
+def _bind(target: CourseTarget, action: Action, ids: Sequence[str]) -> _Change:
+    return partial(target.cluster.courses.change_students, target.table.course.id, action, ids)
+
+
+@click.command()
+@course_argument
+@click.argument("students", metavar="[STUDENT]...", nargs=-1)
+@_confirmation_options
+def adopt(target: CourseTarget, students: tuple[str, ...], **options: Any) -> None:
+    """Move the attempts that students made with links of `exercises links` into the course.
+
+    It finds the students of the course's class list whose ID and name match, in each exercise of the course.
+    With the IDs of some STUDENTs, it adopts only these, even if their names differ. All links keep working.
+    """
+    ids = _find_ids(target, students) if students or target.credential else []
+    _confirm_and_apply(_bind(target, "adopt", ids), **options)
+
+
+@click.command()
+@course_argument
+@_students_argument
+@json_option
+def drop(target: CourseTarget, students: tuple[str, ...]) -> None:
+    """Lock students out by their IDs, and leave them out of tables and exports. Their work stays."""
+    _apply(_bind(target, "drop", _find_ids(target, students)))
+
+
+@click.command()
+@course_argument
+@_students_argument
+@json_option
+def readmit(target: CourseTarget, students: tuple[str, ...]) -> None:
+    """Undo `drop`: the students get their links, attempts and grades back."""
+    _apply(_bind(target, "readmit", _find_ids(target, students)))
+
+
+@click.command()
+@course_argument
+@_students_argument
+@_confirmation_options
+def erase(target: CourseTarget, students: tuple[str, ...], **options: Any) -> None:
+    """Delete students of a course by their IDs, with their attempts, drafts and grades."""
+    _confirm_and_apply(_bind(target, "erase", _find_ids(target, students)), **options)
+
+
+@click.command()
+@course_argument
+@click.argument("exercise")
+@_confirmation_options
+def remove(target: CourseTarget, exercise: str, **options: Any) -> None:
+    """Remove an EXERCISE from a course, and delete the course's attempts for it. It stays published."""
+    target.refuse_personal("`remove`")
+    found = find_target(exercise, target.gateway, target.directory).exercise
+    change = partial(target.cluster.courses.remove_exercise, target.table.course.id, found.id)
+    _confirm_and_apply(change, needs_students=False, **options)
+
+
+@click.command("erase")
+@exercise_argument
+@_students_argument
+@_confirmation_options
+def erase_from_exercise(target: Target, students: tuple[str, ...], **options: Any) -> None:
+    """Delete students who are in no course by their IDs, with their attempts, drafts and grades.
+
+    For the students of a course, use `courses erase`.
+    """
+    if target.is_personal == bool(students):
+        raise click.UsageError("Pass either EXERCISE and the students' IDs, or only one student's link.")
+    if target.is_personal:
+        owner = target.find_student(None, None)
+        if owner.course:
+            raise ConfigError(shown(f"{target.name_student(owner)} is in a course: use `courses erase`"))
+        students = (owner.id,)
+    _confirm_and_apply(partial(target.exercises.erase, target.exercise.id, students), **options)
+
+
+COURSE_COMMANDS = (adopt, drop, readmit, erase, remove)

@@ -1,0 +1,1 @@
+"""The calls with which Python programs use exercises and courses."""

@@ -1,0 +1,373 @@
+"""Blocking clients for exercises: one for the teacher, and one for a student's link."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
+from http import HTTPStatus
+from pathlib import Path
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from urllib.parse import quote
+
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.schemas import ProgramResult
+from cluster.client.calls import PATIENCE_S, POLL_S, Call
+from cluster.client.encoding import build_headers, encode_json, new_key
+from cluster.client.retry import LONG_RETRY, Gateways, Retry
+from cluster.client.sender import Sender
+from cluster.errors import ClusterError, ConfigError, Rejected
+from cluster.limits import MIB
+from cluster.teaching.api.authoring import KeptFiles
+from cluster.teaching.api.class_changes import ClassChange, Erasure
+from cluster.teaching.api.drafts import DraftAcceptance, ReviewedDraft
+from cluster.teaching.api.exercises import (
+    ATTEMPTS,
+    EXERCISES,
+    PAGE,
+    RUN,
+    STUDENT,
+    Attempt,
+    AttemptSummary,
+    Enrolment,
+    Enrolments,
+    Exercise,
+    ExerciseList,
+    Publication,
+    RulesAsked,
+    Student,
+    StudentList,
+    StudentProgram,
+    StudentView,
+    SubmittedFiles,
+)
+from cluster.teaching.api.gradebook import (
+    COURSE_PAGE,
+    LINK_S,
+    OFFERS,
+    TEACHER_LINKS,
+    AdjustmentsAsked,
+    CourseRulesAsked,
+    MarkedAttempt,
+    MarksAsked,
+    Offer,
+    OfferAsked,
+    Regrade,
+    RegradeConfirmation,
+    StudentDetails,
+    Task,
+    TeacherLink,
+    TeacherLinkAsked,
+)
+from cluster.teaching.client.teacher_calls import ID, TeacherCalls, check_id
+
+if TYPE_CHECKING:
+    from cluster.teaching.scoring.published.version import Version
+
+T = TypeVar("T")
+
+_PART_BYTES = 4 * MIB
+_LINK = re.compile(rf"(https?://[^\s#?]+){PAGE}/({ID})/?(?:#([\w.-]*))?", re.ASCII)
+
+
+class Link(NamedTuple):
+    """The address of an exercise's page. Browsers do not send the credential, which follows `#`."""
+
+    gateway: str
+    exercise: str
+    credential: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.gateway.rstrip('/')}{PAGE}/{self.exercise}" + (
+            self.credential and f"#{self.credential}"
+        )
+
+
+def parse_link(text: str) -> Link:
+    """Split a link.
+
+    Raises:
+        ConfigError: it is none. The message does not repeat it, as it may have a credential.
+    """
+    if (found := _LINK.fullmatch(text.strip())) is None:
+        if f"{COURSE_PAGE}/" in text:
+            raise ConfigError(
+                "this link is for a whole course: open it in a browser, choose the exercise, "
+                "and copy that page's address"
+            )
+        raise ConfigError(
+            f"this is not the link of an exercise: copy all of it, as in https://HOST{PAGE}/ID#..."
+        )
+    return Link(found[1], found[2], found[3] or "")
+
+
+class Exercises(TeacherCalls):
+    """A tenant's exercises; see `Client.exercises`.
+
+    The arguments `exercise` and `course` are ids, and `student` is a `Student.number`. An empty `course`
+    stands for all students.
+    """
+
+    def publish(
+        self,
+        name: str,
+        version: Version,
+        rules: RulesAsked | None = None,
+        *,
+        course: str = "",
+        course_id: str = "",
+        dry_run: bool = False,
+        parts: Mapping[str, str | None] | None = None,
+    ) -> Exercise:
+        """Store a new exercise, or a new version of the named exercise; see `Client.prepare_exercise`.
+
+        Args:
+            course: the name of a course that gets the exercise; it is created if necessary. Other courses
+                keep their versions.
+            course_id: in place of `course`, a course that has the exercise, such as a platform's.
+            dry_run: only return the result, with its `warnings` and `changed_grades`.
+            parts: the new names of parts that a person marks, by their old ones; None removes a part. A dry
+                run lists in `changed_parts` those that need such an answer.
+        """
+        from cluster.teaching.scoring.published.version import encode_version  # other calls don't need it
+
+        content = encode_version(version)
+        if len(content) > _PART_BYTES:
+            try:
+                self._check_size(content)
+            except ConfigError as error:  # callers get the error with which the gateway would respond
+                raise Rejected(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, str(error)) from error
+        calls = self._calls
+        rules = rules or RulesAsked()
+        first, *others = (content[at : at + _PART_BYTES] for at in range(0, len(content), _PART_BYTES))
+        hashes: list[str] = []
+        try:
+            hashes.extend(self._send(calls.upload_part(part)).sha256 for part in others)
+            asked = Publication(
+                name, first, rules, (*hashes,), course or UNSET, dry_run or UNSET, course_id or UNSET
+            )
+            if parts and (earlier := self.find(name)):
+                asked = replace(asked, parts=dict(parts), parts_version=earlier.version)
+            return self._call("POST", EXERCISES, Exercise, asked)
+        finally:
+            for digest in hashes:  # they have the hidden tests, and would outlast the exercise's deletion
+                with suppress(ClusterError):
+                    self._send(calls.delete_upload(digest))
+
+    def check_size(self, version: Version) -> None:
+        """Raise ConfigError if a version is too large for the gateway. Nothing is uploaded."""
+        from cluster.teaching.scoring.published.version import encode_version  # other calls don't need it
+
+        self._check_size(encode_version(version))
+
+    def _check_size(self, content: bytes) -> None:
+        from cluster.teaching.scoring.published.size import check_size  # other calls don't need it
+
+        check_size(len(content), self._send(self._calls.runtimes()).request.request_bytes)
+
+    def list(self) -> tuple[Exercise, ...]:
+        """Return the exercises, by name."""
+        return self._call("GET", EXERCISES, ExerciseList).exercises
+
+    def find(self, name: str) -> Exercise | None:
+        """Return the exercise with this name, if there is one."""
+        found = self._call("GET", f"{EXERCISES}?name={quote(name, safe='', errors='replace')}", ExerciseList)
+        return next((each for each in found.exercises if each.name == name), None)
+
+    def get(self, exercise: str) -> Exercise:
+        """Return an exercise."""
+        return self._call("GET", _locate(exercise), Exercise)
+
+    def task(self, exercise: str, course: str = "") -> Task:
+        """Return the title and the files that students edit, as a course or the exercise itself has them."""
+        return self._call("GET", f"{_locate(exercise)}/task{_select(course)}", Task)
+
+    def kept_files(self, exercise: str, course: str = "") -> KeptFiles | None:
+        """Return the folder of the newest version, or of a course's; None if that version has kept none."""
+        try:
+            return self._call("GET", f"{_locate(exercise)}/files{_select(course)}", KeptFiles)
+        except Rejected as error:
+            if error.path != "$.folder":
+                raise
+            return None
+
+    def change(self, exercise: str, rules: RulesAsked) -> Exercise:
+        """Change some rules. For example, `RulesAsked(closed=True)` closes the exercise.
+
+        For a dry run, pass a `RulesChange`.
+        """
+        return self._call("PATCH", _locate(exercise), Exercise, rules)
+
+    def change_course(self, exercise: str, course: str, rules: CourseRulesAsked) -> Exercise:
+        """Change some rules in one course. A course with a class list gets the exercise if it lacks it."""
+        path = f"{_locate(exercise)}/courses/{check_id(course, 'a course')}"
+        return self._call("PATCH", path, Exercise, rules)
+
+    def delete(self, exercise: str) -> Exercise:
+        """Delete an exercise with all its submissions."""
+        return self._call("DELETE", _locate(exercise), Exercise)
+
+    def enrol(
+        self, exercise: str, students: Iterable[Enrolment], *, id_column: str = ""
+    ) -> tuple[Student, ...]:
+        """Give students personal links, and return all students; see `Enrolments` for `id_column`."""
+        return self._call(
+            "POST", f"{_locate(exercise)}/students", StudentList, Enrolments(tuple(students), id_column)
+        ).students
+
+    def students(self, exercise: str, course: str = "") -> tuple[Student, ...]:
+        """Return the students with their grades."""
+        return self._call("GET", f"{_locate(exercise)}/students{_select(course)}", StudentList).students
+
+    def student(self, exercise: str, student: int) -> StudentDetails:
+        """Return a student with their rules, their attempts, and the changes of their grade."""
+        return self._call("GET", _locate_student(exercise, student), StudentDetails)
+
+    def adjust(self, exercise: str, student: int, changes: AdjustmentsAsked) -> StudentDetails:
+        """Set or remove a student's own deadline, attempts, points or comment."""
+        return self._call("PATCH", _locate_student(exercise, student), StudentDetails, changes)
+
+    def erase(self, exercise: str, ids: Iterable[str], *, dry_run: bool = False) -> ClassChange:
+        """Delete all data of the students with these ids who are in no course."""
+        return self._call("PATCH", f"{_locate(exercise)}/students", ClassChange, Erasure(tuple(ids), dry_run))
+
+    def draft(self, exercise: str, student: int, *, punctual: bool = False) -> ReviewedDraft:
+        """Return a student's last saved draft; with `punctual`, the last draft before the deadline."""
+        return self._call("GET", _locate_draft(exercise, student, punctual), ReviewedDraft)
+
+    def accept_draft(
+        self, exercise: str, student: int, revision: str, *, punctual: bool = False
+    ) -> AttemptSummary:
+        """Have the draft with this revision graded as an attempt; see `DraftAcceptance`."""
+        path = _locate_draft(exercise, student, punctual)
+        return self._call("POST", path, AttemptSummary, DraftAcceptance(revision))
+
+    def revoke(self, exercise: str, student: int) -> tuple[Student, ...]:
+        """Invalidate the credentials of a student, and return all students."""
+        return self._call("DELETE", _locate_student(exercise, student), StudentList).students
+
+    def attempt(self, exercise: str, student: int, number: int) -> Attempt:
+        """Return an attempt with its files, and with the details of hidden tests."""
+        return self._call("GET", f"{_locate_student(exercise, student)}/attempts/{number:d}", Attempt)
+
+    def mark(self, exercise: str, student: int, number: int, changes: MarksAsked) -> MarkedAttempt:
+        """Give an attempt points for the parts that a person marks, or comments on its lines."""
+        path = f"{_locate_student(exercise, student)}/attempts/{number:d}/marks"
+        return self._call("PATCH", path, MarkedAttempt, changes)
+
+    def start_regrade(self, exercise: str, course: str = "", *, everything: bool = False) -> Regrade:
+        """Grade the attempts of older versions with the current version. Only `apply_regrade` changes grades.
+
+        With `everything`, the attempts that the current version has graded run again too.
+        """
+        flag = f"{'&' if course else '?'}all=1" if everything else ""
+        return self._call("POST", _locate_regrade(exercise, course) + flag, Regrade)
+
+    def get_regrade(self, exercise: str, course: str = "") -> Regrade:
+        """Return the progress of a regrade, and its effect on the students whose results are complete."""
+        return self._call("GET", _locate_regrade(exercise, course), Regrade)
+
+    def apply_regrade(self, exercise: str, confirmation: RegradeConfirmation, course: str = "") -> Regrade:
+        """Store the new points and send them to the platform, or with `keep_old` keep the old points."""
+        return self._call("PATCH", _locate_regrade(exercise, course), Regrade, confirmation)
+
+    def discard_regrade(self, exercise: str, course: str = "") -> Regrade:
+        """Discard the results of a regrade that are not yet applied. Outdated grades keep waiting for one."""
+        return self._call("DELETE", _locate_regrade(exercise, course), Regrade)
+
+    def open(self, exercise: str, course: str = "", *, valid_s: int = LINK_S, name: str = "") -> TeacherLink:
+        """Return an expiring credential for the teacher's page of an exercise; `name` is its holder's."""
+        asked = TeacherLinkAsked(exercise, course or UNSET, valid_s, name=name or UNSET)
+        return self._call("POST", TEACHER_LINKS, TeacherLink, asked)
+
+    def offer(self, *exercises: str) -> Offer:
+        """Return a code with which an instructor brings exercises into one course of a learning platform."""
+        return self._call("POST", OFFERS, Offer, OfferAsked(exercises))
+
+
+def _locate(exercise: str) -> str:
+    return f"{EXERCISES}/{check_id(exercise, 'an exercise')}"
+
+
+def _locate_draft(exercise: str, student: int, punctual: bool) -> str:
+    return _locate_student(exercise, student) + ("/draft/punctual" if punctual else "/draft")
+
+
+def _locate_regrade(exercise: str, course: str) -> str:
+    return f"{_locate(exercise)}/regrade{_select(course)}"
+
+
+def _locate_student(exercise: str, student: int) -> str:
+    return f"{_locate(exercise)}/students/{student:d}"
+
+
+def _select(course: str) -> str:
+    return f"?course={check_id(course, 'a course')}" if course else ""
+
+
+class StudentClient:
+    """A student's access to one exercise.
+
+    Args:
+        link: the practice link, or a personal one.
+        gateways: several URLs separated by commas, in place of the link's, for failover between them.
+        retry, ca_file, sleep, timeout_s: as for `Client`.
+    """
+
+    def __init__(
+        self,
+        link: str,
+        *,
+        gateways: str = "",
+        retry: Retry = LONG_RETRY,
+        ca_file: str | Path = "",
+        sleep: Callable[[float], None] = time.sleep,
+        timeout_s: float = PATIENCE_S,
+    ) -> None:
+        self._link = parse_link(link)
+        if not self._link.credential:
+            raise ConfigError("the link lacks its part after `#`: copy all of it, and put it in quotes")
+        self._sender = Sender(Gateways(gateways or self._link.gateway), retry, timeout_s, ca_file, sleep)
+
+    def view(self) -> StudentView:
+        """Return the exercise, with the student's attempts."""
+        return self._send("GET", STUDENT, StudentView)
+
+    def submit(
+        self, files: Mapping[str, str | bytes], *, key: str = "", wait_s: int = 0, until_timeout: bool = False
+    ) -> Attempt:
+        """Submit files by their paths; they are stored on return. A retry with `key` uses no attempt.
+
+        With `until_timeout`, the wait also ends when a test has timed out.
+        """
+        texts = {}
+        binary = {}
+        for name, content in files.items():
+            try:
+                texts[name] = content if isinstance(content, str) else content.decode()
+            except UnicodeDecodeError:
+                binary[name] = bytes(content)  # type: ignore[arg-type]  # only bytes are decoded
+        body = encode_json(SubmittedFiles(texts, binary))
+        query = _encode_wait(wait_s, until_timeout=until_timeout)
+        return self._send("POST", f"{ATTEMPTS}?{query}", Attempt, body, key or new_key())
+
+    def run(self, program: StudentProgram) -> ProgramResult:
+        """Run the student's files with the exercise's locked ones. This uses no attempt."""
+        return self._send("POST", RUN, ProgramResult, encode_json(program))
+
+    def wait(self, attempt: Attempt, *, until_timeout: bool = False) -> Attempt:
+        """Return an attempt once it has its result, or with `until_timeout` once a test has timed out."""
+        query = _encode_wait(POLL_S, until_timeout=until_timeout)
+        while attempt.status == "pending" and not (until_timeout and attempt.timeout):
+            attempt = self._send("GET", f"{ATTEMPTS}/{attempt.number}?{query}", Attempt)
+        return attempt
+
+    def _send(self, method: str, path: str, kind: type[T], body: bytes = b"", key: str = "") -> T:
+        return self._sender.send(Call(method, path, kind, build_headers(self._link.credential, key), body))
+
+
+def _encode_wait(wait_s: int, *, until_timeout: bool) -> str:
+    return f"wait={wait_s:d}&until_timeout=1" if until_timeout else f"wait={wait_s:d}"

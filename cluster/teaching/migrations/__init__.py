@@ -1,0 +1,1 @@
+"""Converts what earlier releases have stored for teaching into today's form."""
