@@ -1,7 +1,7 @@
 """Defines what marks a method as a test.
 
 `DeclaredTests.java` in the harness and `java-text.js` of the pages repeat these names.
-`tests/support/java_cases.py` checks all readers with the same cases.
+`tests/support/programs/java_cases.py` checks all readers with the same cases.
 """
 
 from __future__ import annotations

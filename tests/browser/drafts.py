@@ -9,7 +9,7 @@ from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.client.exercises import Link
 from cluster.teaching.scoring.published.version import PublicFile
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 STARTER = "class Main { }"
 INTERCEPT = """const real = fetch;

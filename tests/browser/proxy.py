@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from tests.integration.live import eventually, free_base_port
-from tests.support import nginx
+from tests.support.network import nginx
 
 MANUAL = Path(__file__).parents[2] / "docs/teach/embed.md"
 

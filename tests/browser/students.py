@@ -10,7 +10,7 @@ from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.browser.pages import TeacherPage
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 FORMULA = '=HYPERLINK("x"),"'

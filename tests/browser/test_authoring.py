@@ -25,8 +25,8 @@ from tests.browser.pages import TeacherPage, View, enter_frame
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
 from tests.support.names import make_unique_name
-from tests.support.postgres import needed, running
-from tests.support.zips import zip_bytes
+from tests.support.projects.zips import zip_bytes
+from tests.support.store.postgres import needed, running
 
 EXAMPLES = Path(__file__).parents[2] / "examples"
 TEMPLATES = {"output": "Input and output", "calls": "Method calls", "junit": "JUnit tests"}

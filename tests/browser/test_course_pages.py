@@ -9,7 +9,7 @@ import pytest
 from tests.browser.authors import AuthorPage
 from tests.browser.pages import View, resize
 from tests.browser.students import Class
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 pytestmark = pytest.mark.lengthy
 

@@ -15,7 +15,7 @@ from cluster.teaching.api.gradebook import AdjustmentsAsked, CourseRulesAsked
 from tests.browser.authors import AuthorPage
 from tests.browser.pages import ExercisePage, View
 from tests.browser.students import RIGHT, Class
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 GO_OFFLINE = "window.online = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))"
 RETURN_TO_TAB = "document.dispatchEvent(new Event('visibilitychange'))"

@@ -8,7 +8,7 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.pages import Playground
 from tests.browser.proxy import course_site
-from tests.support import nginx
+from tests.support.network import nginx
 
 SUM = """var in = new java.util.Scanner(System.in);
     int sum = 0;

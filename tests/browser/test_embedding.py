@@ -13,7 +13,7 @@ from tests.browser.accessibility import Listener, list_barriers, read_style
 from tests.browser.pages import Dashboard, Playground, resize
 from tests.browser.proxy import MANUAL, course_site
 from tests.browser.stepping import Steps
-from tests.support import nginx
+from tests.support.network import nginx
 
 
 def open_course_page(browser, site, gateway):

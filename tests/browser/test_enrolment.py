@@ -7,7 +7,7 @@ from selenium.webdriver.common.keys import Keys
 
 from tests.browser.authors import AuthorPage
 from tests.browser.students import Class
-from tests.support.spreadsheets import SAVED
+from tests.support.teaching.spreadsheets import SAVED
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from cluster.teaching.api.gradebook import AdjustmentsAsked, CourseRulesAsked, M
 from tests.browser.accessibility import Listener, list_barriers
 from tests.browser.pages import ExercisePage, resize
 from tests.browser.students import CONSTANT, Class
-from tests.support.exam_world import PARTS, build_exam
+from tests.support.teaching.exam_world import PARTS, build_exam
 
 
 def after(**duration):

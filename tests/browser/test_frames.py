@@ -13,7 +13,7 @@ from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from tests.browser.pages import ExercisePage, Playground, View, enter_frame, fragment_of, resize
 from tests.browser.stepping import Steps
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 LONG = "class Main { }" + "\n" * 70 + "// " + "wide " * 30 + "\n"
 FIVE_ERRORS = "class B { int a = ; int b = ; int c = ; int d = ; int e = ; }"

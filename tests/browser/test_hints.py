@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser.pages import Playground, resize
-from tests.support.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
+from tests.support.programs.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
 
 
 def list_jdks(page):

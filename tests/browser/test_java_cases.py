@@ -1,8 +1,8 @@
-"""The pages' reader finds what `tests/support/java_cases.py` says."""
+"""The pages' reader finds what `tests/support/programs/java_cases.py` says."""
 
 from importlib.resources import files
 
-from tests.support.java_cases import CASES
+from tests.support.programs.java_cases import CASES
 
 READ = """const [module, texts, done] = arguments;
 import(`data:text/javascript,${encodeURIComponent(module)}`).then((java) =>

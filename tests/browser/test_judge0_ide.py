@@ -5,7 +5,7 @@ from __future__ import annotations
 from selenium.webdriver import Chrome
 
 from tests.integration.live import Live
-from tests.support.judge0_ide import run
+from tests.support.drop_in.judge0_ide import run
 
 
 def test_the_page_runs_a_program(chrome: Chrome, cluster: Live, sites: tuple[str, str]) -> None:

@@ -11,7 +11,9 @@ import pytest
 
 from tests.browser.pages import Playground
 
-LAYOUTS = json.loads((Path(__file__).parents[1] / "support/project_layouts.json").read_text(encoding="utf-8"))
+LAYOUTS = json.loads(
+    (Path(__file__).parents[1] / "support/projects/project_layouts.json").read_text(encoding="utf-8")
+)
 
 OPEN = """const [files, done] = arguments;
     const {openFiles} = await import('/pages/disk.js');

@@ -22,8 +22,8 @@ from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from frontend import bundle
 from tests.browser.pages import ExercisePage, Playground, View, list_errors
-from tests.support.exercise_world import build_version
 from tests.support.releases import LAST, RELEASES, source_of
+from tests.support.teaching.exercise_world import build_version
 
 BROWSERS = "at least Safari 16.4, Firefox 115 or Chrome 117"
 PAGES = ["", "dashboard", "teach", f"exercises/{'0' * 32}", f"courses/{'0' * 32}"]

@@ -20,7 +20,7 @@ from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.browser.students import HOSTILE, Class
 from tests.integration.live import live_cluster
 from tests.releases.stores.record import configure_store
-from tests.support import postgres
+from tests.support.store import postgres
 
 BANK = Path(__file__).parents[2] / "examples/bank"
 SOLUTION = (BANK / "solution/Account.java").read_text()

@@ -13,7 +13,7 @@ from tests.browser.conftest import HOST_NAME
 from tests.browser.other_browsers import open_firefox, open_webkit, serve_proxy
 from tests.browser.pages import Dashboard, ExercisePage, Playground, TeacherPage, View
 from tests.browser.stepping import Steps
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 pytestmark = pytest.mark.lengthy
 

@@ -21,7 +21,7 @@ from cluster.teaching.rehearsal.material import Material, Mistake
 from cluster.teaching.rehearsal.rehearsal import publish_temporarily
 from cluster.teaching.rehearsal.tally import Step, Tally
 from tests.browser.pages import ExercisePage
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 SOURCE = """class Main { public static void main(String[] args) {
 System.out.println(2 * new java.util.Scanner(System.in).nextInt());

@@ -17,7 +17,7 @@ from tests.browser.pages import ExercisePage, View, clear_storage
 from tests.browser.proxy import course_site
 from tests.browser.students import Class
 from tests.integration.live import live_cluster
-from tests.support import nginx
+from tests.support.network import nginx
 
 TOKENS = {"ann": new_token(), "bo": new_token()}
 TITLE = "Sum of numbers"

@@ -15,7 +15,8 @@ from frontend import bundle
 from tests.browser.pages import Dashboard, Playground, resize
 from tests.browser.proxy import course_site
 from tests.integration.live import live_cluster
-from tests.support import judge0_ide, nginx
+from tests.support.drop_in import judge0_ide
+from tests.support.network import nginx
 
 TOKEN = new_token()
 

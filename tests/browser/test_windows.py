@@ -14,8 +14,8 @@ from cluster.teaching.client.exercises import Link
 from tests.browser.desktop import ShownWindow
 from tests.browser.pages import ExercisePage, Playground
 from tests.browser.stepping import Steps
-from tests.support.exercise_world import build_version
 from tests.support.names import make_unique_name
+from tests.support.teaching.exercise_world import build_version
 
 NIGHT = "14122b"
 """The example's background."""

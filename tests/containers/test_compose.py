@@ -17,8 +17,8 @@ import pytest
 from cluster import client
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.local.processes import wait_until
-from tests.support import default_libraries
-from tests.support.exercise_world import build_version
+from tests.support.programs import default_libraries
+from tests.support.teaching.exercise_world import build_version
 
 IMAGE = "localhost/javacluster"
 PROFILE = Path("containers/seccomp.json").absolute()

@@ -49,7 +49,7 @@ message and the source line. Words in braces below stand for parts of the progra
 
 The rules cover errors that are frequent in the Blackbox data of BlueJ users. The selection is the project's
 own, based on Altadmri and Brown, *37 Million Compilations* (2015), and Pritchard, *Frequency Distribution of
-Error Messages* (2015). `tests/support/beginner_errors.py` has a program for each error.
+Error Messages* (2015). `tests/support/programs/beginner_errors.py` has a program for each error.
 
 A missing semicolon, unbalanced parentheses and wrong arguments need no hint. Some mistakes compile **without
 any message**: `==` on strings, an ignored return value, `=` instead of `==` with a `boolean` variable, and

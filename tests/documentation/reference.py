@@ -31,7 +31,7 @@ from tests.documentation.environment import environment_page
 from tests.documentation.hints import hints_page
 from tests.documentation.markdown import GENERATED, format_table, read_attributes, to_cell
 from tests.documentation.python_client import python_page
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAGES = DOCS / "reference"

@@ -13,8 +13,8 @@ from msgspec.structs import replace
 from cluster.java.jdk.find import find
 from cluster.wire.jobs import Options, Program, Source, Verdict
 from cluster.wire.queries import Cursor, Query
-from tests.support.beginner_errors import COMMON
-from tests.support.java_driver import JavaDriver
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.programs.beginner_errors import COMMON
 
 MAIN = """import java.util.*;
 import static java.lang.Math.*;

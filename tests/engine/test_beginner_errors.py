@@ -4,7 +4,7 @@ import pytest
 
 from cluster.gateway.hints.finder import find_hints
 from cluster.wire.jobs import Program, Source, Verdict
-from tests.support.beginner_errors import COMMON, FURTHER, LOOKALIKES, WITHOUT_STATIC
+from tests.support.programs.beginner_errors import COMMON, FURTHER, LOOKALIKES, WITHOUT_STATIC
 
 CASES = COMMON | FURTHER
 

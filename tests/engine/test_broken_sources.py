@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from cluster.wire.jobs import Program, Source, Verdict
-from tests.support.java_driver import JavaDriver
-from tests.support.plain_javac import compile_each
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.plain_javac import compile_each
 
 REPORT = """import java.util.*;
 

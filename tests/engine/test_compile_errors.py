@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import Verdict
-from tests.support.junit_runs import IMPORTS, graded, verdicts
+from tests.support.engine.junit_runs import IMPORTS, graded, verdicts
 
 BOX = "public class Box { static int one() { return 1; } static int two() { return missing; } %s }"
 SWALLOW = "try { Box.two(); } catch (Throwable t) { }"

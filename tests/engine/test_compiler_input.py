@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import Options, Program, Source, Support, Verdict
-from tests.support.plain_javac import compile_each
+from tests.support.engine.plain_javac import compile_each
 
 MAIN = "public class Main { public static void main(String[] a) {\n%s\n} }"
 BODIES = [

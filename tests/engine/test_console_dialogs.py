@@ -7,9 +7,16 @@ from msgspec.structs import replace
 
 from cluster.wire.jobs import DataFile, Input, Options, Program, Sharing, Source, Support, Verdict
 from cluster.wire.windows import Display
-from tests.support.jars import make_jar
-from tests.support.plain_javac import compile_each
-from tests.support.traced_runs import LIMITS, create_traced, read_states, read_trace, read_variables, wrap
+from tests.support.engine.plain_javac import compile_each
+from tests.support.projects.jars import make_jar
+from tests.support.tracing.traced_runs import (
+    LIMITS,
+    create_traced,
+    read_states,
+    read_trace,
+    read_variables,
+    wrap,
+)
 
 CONSOLE = Options(display=Display.CONSOLE)
 IMPORTS = "import javax.swing.*; import static javax.swing.JOptionPane.*; "

@@ -9,8 +9,8 @@ import pytest
 
 from cluster.limits import INPUT_MAX, MIB
 from cluster.wire.jobs import Helper, Input, Judging, Options, Program, Source, TestCase, Upload, Verdict
-from tests.support.java_driver import JavaDriver, main_class
-from tests.support.private_runner import Runner
+from tests.support.engine.java_driver import JavaDriver, main_class
+from tests.support.engine.private_runner import Runner
 
 ECHO = (Source("", main_class("System.out.println(new Scanner(System.in).nextLine());")),)
 OBEYS = """

@@ -9,11 +9,11 @@ from cluster.java.host.libraries import distribution_jars
 from cluster.java.jdk.discover import newest_by_release
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, Options, Program, Sharing, Source, Verdict
-from tests.support.further_jdk import list_jdk_homes
-from tests.support.java_driver import JavaDriver
-from tests.support.libraries import needs_libraries
-from tests.support.submissions import JUNIT5, list_verdicts, submit
-from tests.support.traced_runs import create_traced, read_trace, wrap
+from tests.support.engine.further_jdk import list_jdk_homes
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.libraries import needs_libraries
+from tests.support.programs.submissions import JUNIT5, list_verdicts, submit
+from tests.support.tracing.traced_runs import create_traced, read_trace, wrap
 
 HOMES = newest_by_release(list_jdk_homes())
 pytestmark = [

@@ -6,8 +6,8 @@ import pytest
 from msgspec.structs import replace
 
 from cluster.wire.jobs import Options, TestVerdict, Verdict
-from tests.support.java_driver import main_class, program
-from tests.support.submissions import JUNIT5, submit
+from tests.support.engine.java_driver import main_class, program
+from tests.support.programs.submissions import JUNIT5, submit
 
 ASSERTS = (
     'class A { // assert\n String s = "assert";\n public static void main(String[] a) { assert false; } }'

@@ -21,9 +21,15 @@ from cluster.java.jdk.find import Jdk, find
 from cluster.wire.jobs import Program, Source
 from cluster.wire.queries import Cursor, Query
 from cluster.wire.runtimes import feature_release
-from tests.support.broken_requests import COMMON_OPTIONS, NEIGHBOURS, TEXTS, make_request, make_requests
-from tests.support.context_comparison import ContextComparison, Responses
-from tests.support.further_jdk import list_jdk_homes
+from tests.support.engine.context_comparison import ContextComparison, Responses
+from tests.support.engine.further_jdk import list_jdk_homes
+from tests.support.programs.broken_requests import (
+    COMMON_OPTIONS,
+    NEIGHBOURS,
+    TEXTS,
+    make_request,
+    make_requests,
+)
 
 
 def find_jdks() -> dict[int, Jdk]:

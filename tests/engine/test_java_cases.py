@@ -1,11 +1,11 @@
-"""JUnit and the harness's readers find what `tests/support/java_cases.py` says."""
+"""JUnit and the harness's readers find what `tests/support/programs/java_cases.py` says."""
 
 import subprocess
 from importlib.resources import files
 
 from cluster.java.jdk.find import find
-from tests.support.java_cases import CASES
-from tests.support.submissions import list_verdicts, submit
+from tests.support.programs.java_cases import CASES
+from tests.support.programs.submissions import list_verdicts, submit
 
 PROBE = """package javacluster.internal;
 import com.sun.source.util.JavacTask;

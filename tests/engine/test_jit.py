@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from cluster.limits import MIB
-from tests.support.java_driver import JavaDriver
+from tests.support.engine.java_driver import JavaDriver
 
 
 def main(body: str) -> str:

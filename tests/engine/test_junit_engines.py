@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.submissions import list_verdicts, submit
+from tests.support.programs.submissions import list_verdicts, submit
 
 PROGRAM = {"Calc.java": "class Calc {}"}
 OLD = "@org.junit.Test public void old() {}"

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from cluster.wire.jobs import Run, Verdict
-from tests.support.holds import Hold
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
+from tests.support.programs.holds import Hold
 from tests.support.waiting import eventually
 
 HOLD = Hold()

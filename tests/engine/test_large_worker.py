@@ -12,8 +12,8 @@ from cluster.host_resources import measure_usable_memory
 from cluster.java.compile import inspector_main
 from cluster.java.jdk.harness import COMPILER
 from cluster.wire.jobs import Verdict
-from tests.support.java_driver import JavaDriver, main_class, program
-from tests.support.junit_runs import IMPORTS, graded, verdicts
+from tests.support.engine.java_driver import JavaDriver, main_class, program
+from tests.support.engine.junit_runs import IMPORTS, graded, verdicts
 from tests.support.waiting import eventually
 
 PATIENCE_S = 300

@@ -12,7 +12,7 @@ from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
 from cluster.wire.jobs import JobResult, Options, Program, Source, Support, UnitTests, Verdict
-from tests.support.java_driver import JavaDriver
+from tests.support.engine.java_driver import JavaDriver
 
 JARS = Path("/usr/share/java")
 JUPITER = "junit-jupiter-api junit-jupiter-params junit-jupiter-engine junit-platform-commons"

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from tests.support.java_driver import JavaDriver
-from tests.support.junit_runs import IMPORTS, graded, verdicts
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.junit_runs import IMPORTS, graded, verdicts
 
 PROGRAM = """import java.util.*; public class Traces { static void check() {
     var walker = StackWalker.getInstance(StackWalker.Option.SHOW_REFLECT_FRAMES);

@@ -13,7 +13,7 @@ from cluster.java.jdk.find import find
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import DataFile, Input, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
 
 MAIN = "public static void main(String[] a) {}"
 

@@ -10,8 +10,8 @@ from cluster.java.windows.messages import PIECE_BYTES
 from cluster.java.windows.png import inflate_rows, parse_png
 from cluster.limits import MIB
 from cluster.wire.jobs import Options, Source, Verdict
-from tests.support.java_driver import JavaDriver
-from tests.support.screen_programs import SHOW_FRAME, create_swing_program
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.windows.screen_programs import SHOW_FRAME, create_swing_program
 
 RED = bytes.fromhex("ff0000")
 PAINT = "EventQueue.invokeAndWait(() -> frame.getRootPane().paintImmediately(0, 0, 200, 100));"

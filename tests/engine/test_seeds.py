@@ -7,7 +7,7 @@ import pytest
 
 from cluster.java.host.libraries import install_advice
 from cluster.wire.jobs import SEED_MAX, Input, Options, Program, Sharing, Source, UnitTests
-from tests.support.traced_runs import LIMITS, create_traced, read_trace
+from tests.support.tracing.traced_runs import LIMITS, create_traced, read_trace
 
 DRAWS = """
     java.util.function.Supplier<Random> factory = Random::new;

@@ -8,7 +8,7 @@ from cluster.core.jobs.leader.probes import PROBE_S, PROBE_TENANT, build_probe
 from cluster.ids import Epoch, NodeId
 from cluster.limits import Limits
 from cluster.wire.jobs import Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
+from tests.support.engine.java_driver import ANSWER_S, JavaDriver, main_class, program
 
 LIMIT_S = 600.0
 """Longer than the test waits, so that no limit frees a compiler."""

@@ -7,8 +7,8 @@ from msgspec.structs import replace
 
 from cluster.wire.jobs import Input, Options, Verdict
 from cluster.wire.windows import Display
-from tests.support.java_driver import main_class, program
-from tests.support.screen_programs import SHOW_FRAME, create_swing_program
+from tests.support.engine.java_driver import main_class, program
+from tests.support.windows.screen_programs import SHOW_FRAME, create_swing_program
 
 SOUNDS = Path(__file__).with_name("window_programs") / "Sounds.java"
 MUSIC = """var clip = javax.sound.sampled.AudioSystem.getClip();

@@ -21,7 +21,7 @@ from cluster.wire.jobs import (
     UnitTests,
     Verdict,
 )
-from tests.support.java_driver import main_class, program
+from tests.support.engine.java_driver import main_class, program
 
 READERS = {
     "ready": "var in = new BufferedReader(new InputStreamReader(System.in)); int n = 0;"

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from cluster.java.jdk.find import find
-from tests.support.java_driver import JavaDriver, main_class
+from tests.support.engine.java_driver import JavaDriver, main_class
 
 VALUES = {
     "boolean": ["true", "false"],

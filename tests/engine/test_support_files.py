@@ -23,7 +23,7 @@ from cluster.wire.jobs import (
     UnitTests,
     Verdict,
 )
-from tests.support.java_driver import JavaDriver
+from tests.support.engine.java_driver import JavaDriver
 
 LIMITS = Limits(wall_s=30.0, cpu_s=5.0)
 MAIN = "public class Main { public static void main(String[] args) throws Exception { %s } }"

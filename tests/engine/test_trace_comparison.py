@@ -8,8 +8,8 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from tests.support.jdi_comparison import Debugger, compare
-from tests.support.traced_runs import create_traced, read_trace
+from tests.support.tracing.jdi_comparison import Debugger, compare
+from tests.support.tracing.traced_runs import create_traced, read_trace
 
 PROGRAMS = Path(__file__).with_name("traced_programs")
 

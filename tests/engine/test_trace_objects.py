@@ -7,7 +7,7 @@ from itertools import pairwise
 import pytest
 
 from cluster.client import list_changes
-from tests.support.traced_runs import create_traced, read_states, read_variables, wrap
+from tests.support.tracing.traced_runs import create_traced, read_states, read_variables, wrap
 
 
 def list_types(state):

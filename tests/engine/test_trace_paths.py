@@ -14,8 +14,8 @@ from cluster.java.jdk.find import find
 from cluster.wire.jobs import Verdict
 from cluster.wire.runtimes import feature_release
 from cluster.wire.traces import STEPS_MAX, TraceCut
-from tests.support.path_programs import PathProgram
-from tests.support.traced_runs import create_traced, read_trace
+from tests.support.tracing.path_programs import PathProgram
+from tests.support.tracing.traced_runs import create_traced, read_trace
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("TRACED_PATHS", "3"))))

@@ -9,7 +9,14 @@ from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
 from cluster.wire.jobs import Options, ReturnFiles, Source, TestVerdict, UnitTests, Verdict
 from cluster.wire.traces import BYTES_MAX, FRAMES_MAX, OBJECTS_MAX, TraceCut, TracedLine
-from tests.support.traced_runs import create_traced, read_states, read_trace, read_variables, resolve, wrap
+from tests.support.tracing.traced_runs import (
+    create_traced,
+    read_states,
+    read_trace,
+    read_variables,
+    resolve,
+    wrap,
+)
 
 
 def list_events(outcome):

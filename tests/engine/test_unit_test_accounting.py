@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import IGNORED_TEST_CODE, Verdict
-from tests.support.submissions import JUNIT4, JUNIT5, list_verdicts, submit, sum_points
+from tests.support.programs.submissions import JUNIT4, JUNIT5, list_verdicts, submit, sum_points
 
 CALC = {
     "Calc.java": """public class Calc { static int one() { return 1; } static void quit() { System.exit(0); }

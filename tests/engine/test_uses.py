@@ -7,7 +7,7 @@ from cluster.limits import Limits
 from cluster.teaching.scoring.model.equivalents import EQUIVALENTS
 from cluster.wire.jobs import Options, Program, Source, UnitTests
 from cluster.wire.uses import ApiRemark, UseSearch
-from tests.support.libraries import needs_libraries
+from tests.support.engine.libraries import needs_libraries
 
 pytestmark = needs_libraries
 

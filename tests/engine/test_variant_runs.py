@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.wire.jobs import Source
-from tests.support.submissions import JUNIT4, JUNIT5, LIBRARIES, list_verdicts, submit
+from tests.support.programs.submissions import JUNIT4, JUNIT5, LIBRARIES, list_verdicts, submit
 
 PARAMETERS = f"{JUNIT5} import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;"
 NAMES = {"Names.java": 'class Names { String name = "CalcTest"; }'}

@@ -10,9 +10,9 @@ from cluster.java.runner import UPLOADS
 from cluster.java.uploads.store import UploadStore
 from cluster.teaching.assignments.steps.checkstyle_jars import PACKAGE_FOLDER, find_installed
 from cluster.wire.jobs import ANONYMOUS, Sharing, Verdict
-from tests.support.checkstyle import STYLE_CAPS, configuration, module, needs_checkstyle, style_job
-from tests.support.java_driver import JavaDriver
-from tests.support.zips import zip_bytes
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.projects.checkstyle import STYLE_CAPS, configuration, module, needs_checkstyle, style_job
+from tests.support.projects.zips import zip_bytes
 
 pytestmark = needs_checkstyle
 

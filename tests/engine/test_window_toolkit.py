@@ -12,9 +12,9 @@ from cluster.java.windows import messages
 from cluster.wire import windows as wire
 from cluster.wire.runtimes import feature_release
 from cluster.wire.windows import EventKind, WindowKind
-from tests.support.bitmaps import decode_png
-from tests.support.further_jdk import list_jdk_homes
-from tests.support.toolkit_client import TOOLKIT, ToolkitClient, compile_programs
+from tests.support.engine.further_jdk import list_jdk_homes
+from tests.support.windows.bitmaps import decode_png
+from tests.support.windows.toolkit_client import TOOLKIT, ToolkitClient, compile_programs
 
 pytestmark = pytest.mark.xdist_group("window_toolkit")
 

@@ -8,7 +8,7 @@ from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
 from cluster.archives.tar_file import list_tar
 from cluster.archives.zip_file import list_zip
 from tests.fuzz.target import Target, require
-from tests.support.zips import METHODS, tar_bytes, zip_bytes
+from tests.support.projects.zips import METHODS, tar_bytes, zip_bytes
 
 MEMBERS_MAX = 4
 BYTES_MAX = 1000

@@ -14,7 +14,7 @@ from cluster.gateway.problems import HttpProblem
 from tests.fuzz.bodies import BYTES_MAX, PISTON, V1
 from tests.fuzz.http import _gateways
 from tests.fuzz.target import Target, require
-from tests.support.web_socket import WebSocketClient, site_of
+from tests.support.gateway.web_socket import WebSocketClient, site_of
 
 _START = {"type": "start", "request": V1[0], "fresh": True}
 _COMMANDS = (

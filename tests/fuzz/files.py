@@ -28,8 +28,8 @@ from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.wire.keyring import KEYS_MAX, Keyring
 from tests.fuzz.target import Target, require
-from tests.support.spreadsheets import SAVED, XLSX_LINKS
-from tests.support.zips import zip_bytes
+from tests.support.projects.zips import zip_bytes
+from tests.support.teaching.spreadsheets import SAVED, XLSX_LINKS
 
 CONFIG: dict[str, Any] = {
     "cluster": "demo",

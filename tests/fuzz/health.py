@@ -8,7 +8,7 @@ from cluster.core.health.database import HostReport, assess_hosts, has_faults
 from cluster.core.health.faults import decode_trouble, join_faults
 from cluster.java.toolchains.jdk_files import WATCHED
 from tests.fuzz.target import Target, require
-from tests.support.database_reports import build_reports
+from tests.support.deploy.database_reports import build_reports
 
 ZONES = b"\x01\x00\x04TZDB" + b"\x00\x01\x00\x01x" * 3 + b"\x00\x01\x00\x00\x00\x00" + b"\x00\x00"
 

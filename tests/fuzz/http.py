@@ -20,8 +20,8 @@ from cluster.gateway.auth.early_check import IGNORED_BODY_BYTES
 from cluster.gateway.server.site import BoundedSite
 from tests.fuzz.bodies import BYTES_MAX, JOBE, JUDGE0, PISTON, SOURCE, V1
 from tests.fuzz.target import Target, require
-from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import Connection, Transport
+from tests.support.gateway.fake_gateway import Gateway, returned
+from tests.support.gateway.http_connection import Connection, Transport
 
 
 @implementer(ILogObserver)

@@ -25,7 +25,7 @@ from cluster.wire.codec import decode_datagram, decode_frame, encode_datagram, e
 from cluster.wire.jobs import JobResult, Program, Source, Verdict
 from cluster.wire.messages import Gossip, Heartbeat, Hello, NodeMetadata
 from tests.fuzz.target import Target, require
-from tests.support.messages import DATAGRAMS, FRAMES, OUTCOME
+from tests.support.core.messages import DATAGRAMS, FRAMES, OUTCOME
 
 CLUSTER = "fuzz"
 ME, SECOND, THIRD, GATEWAY, WORKER = (NodeId(i) for i in (1, 2, 3, 100, 9))

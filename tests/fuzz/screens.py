@@ -11,7 +11,7 @@ from cluster.java.windows.link import ScreenLink
 from cluster.java.windows.png import PIXEL_BYTES, inflate_rows, parse_png
 from cluster.wire.windows import Patch, ScreenFrame
 from tests.fuzz.target import Target, require
-from tests.support.screen_messages import (
+from tests.support.windows.screen_messages import (
     IDLE,
     PATCH,
     create_png,

@@ -15,7 +15,7 @@ from cluster.wire.keyring import Keyring
 from cluster.wire.messages import ELECTION_KIND, GOSSIP_KIND
 from cluster.wire.sealing import DATAGRAM_MAX, HEADER, MAGIC, Opener, Sealer, cluster_hash, derive_cipher
 from tests.fuzz.target import Target, require
-from tests.support.messages import DATAGRAMS, FRAMES
+from tests.support.core.messages import DATAGRAMS, FRAMES
 
 CLUSTER, ME, PEER, WORKER = "fuzz", NodeId(1), NodeId(2), NodeId(9)
 BOOT = Boot(1_700_000_000)

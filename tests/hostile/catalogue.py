@@ -17,7 +17,7 @@ import attrs
 from cluster.java.vm.flags import SHM_BYTES, SOURCES_BYTES, resident_limit
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
-from tests.support.java_driver import main_class
+from tests.support.engine.java_driver import main_class
 
 OK, FAILED, TIME, MEMORY = Verdict.OK, Verdict.RUNTIME_ERROR, Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT
 OUTPUT, SIGNALLED = Verdict.OUTPUT_LIMIT, Verdict.SIGNALLED

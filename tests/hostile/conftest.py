@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.hostile.listener import Listener, open_listener
-from tests.support.runner_fixtures import Runner, check_no_trace, node, plain_java_on_path, words_jar
+from tests.support.engine.runner_fixtures import Runner, check_no_trace, node, plain_java_on_path, words_jar
 
 __all__ = ["node", "plain_java_on_path", "words_jar"]
 

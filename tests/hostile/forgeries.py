@@ -12,7 +12,7 @@ from collections.abc import Mapping
 import attrs
 
 from tests.hostile.catalogue import UNSAFE
-from tests.support.submissions import JUNIT4, JUNIT5
+from tests.support.programs.submissions import JUNIT4, JUNIT5
 
 
 class Control(enum.Enum):

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 
 import attrs
 
-from tests.support.submissions import JUNIT4, JUNIT5, LIBRARIES
+from tests.support.programs.submissions import JUNIT4, JUNIT5, LIBRARIES
 
 _TEST5 = "import org.junit.jupiter.api.Test;"
 _SAME = "public static void same(long a, long b) { if (a != b) throw new AssertionError(); }"

@@ -16,7 +16,7 @@ from pathlib import Path
 from cluster.java.jdk.find import find
 from cluster.java.sandbox.sandbox import NOBODY
 from cluster.tools.bench.usage import tree
-from tests.support.java_driver import ANSWER_S, JavaDriver
+from tests.support.engine.java_driver import ANSWER_S, JavaDriver
 
 _ADOPTS = (
     sys.executable,

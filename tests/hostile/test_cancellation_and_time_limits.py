@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from cluster.wire.jobs import Input, Verdict
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
 from tests.support.waiting import eventually
 
 

@@ -11,7 +11,7 @@ import pytest
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import CARRIERS, ELSEWHERE, NOT_HERE, ROWS, ROWS_OF, Row, holds
 from tests.hostile.listener import Listener
-from tests.support.java_driver import CPU_S, WALL_S, JavaDriver, main_class, program
+from tests.support.engine.java_driver import CPU_S, WALL_S, JavaDriver, main_class, program
 
 MAIN_ROWS = {"H-T1", "H-M1", "H-P1a", "H-O1", "H-F1a", "H-F8a", "H-N1b"}
 """An endless loop, a full heap, a process, endless output, a write, a read and a connection."""

@@ -9,7 +9,7 @@ from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import UNSAFE
 from tests.hostile.rest import more_than_rest
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
 
 BOUNDS = program_kernel_limits(Limits()).cgroup
 

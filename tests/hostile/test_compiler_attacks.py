@@ -7,7 +7,7 @@ import time
 import pytest
 
 from cluster.wire.jobs import JobResult, Program, Source, Verdict
-from tests.support.java_driver import ANSWER_S, JavaDriver, program
+from tests.support.engine.java_driver import ANSWER_S, JavaDriver, program
 
 RUN = 'public String run() { return "fine"; }'
 

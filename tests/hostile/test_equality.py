@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.api.protection import EQUALS
-from tests.support.submissions import JUNIT5, list_verdicts, submit
+from tests.support.programs.submissions import JUNIT5, list_verdicts, submit
 
 IMPORTS = "import java.util.*;"
 HELPERS = "import static org.assertj.core.api.Assertions.assertThat; import org.hamcrest.*;"

@@ -9,7 +9,7 @@ import pytest
 
 from cluster.wire.jobs import DataFile, SourceLine, Support, Verdict
 from cluster.wire.uses import UseSearch
-from tests.support.submissions import JUNIT5, LIBRARIES, list_verdicts, submit
+from tests.support.programs.submissions import JUNIT5, LIBRARIES, list_verdicts, submit
 
 IMPORTS = "import java.io.*; import java.util.*; import java.util.function.*; import javax.swing.*;"
 TESTS = {

@@ -14,9 +14,9 @@ from cluster.java.jdk.find import find
 from cluster.wire.jobs import DataFile, Support, Verdict
 from cluster.wire.runtimes import feature_release
 from tests.hostile.forgeries import FORGERIES, JAR, NONE, PLAIN, UNPROTECTED
-from tests.support.further_jdk import list_jdk_homes
-from tests.support.java_driver import JavaDriver
-from tests.support.submissions import submit, sum_points
+from tests.support.engine.further_jdk import list_jdk_homes
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.programs.submissions import submit, sum_points
 
 pytestmark = pytest.mark.xdist_group("forgeries")
 

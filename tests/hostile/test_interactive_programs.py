@@ -16,7 +16,7 @@ from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.jobs import Input, Stream, Verdict
 from cluster.wire.messages import Feed
 from tests.hostile.catalogue import UNSAFE
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
 from tests.support.waiting import eventually
 
 ECHO = """var in = new Scanner(System.in);

@@ -13,10 +13,10 @@ import pytest
 from cluster.java.jdk.find import find
 from cluster.limits import Limits
 from cluster.wire.jobs import DataFile, JobResult, Options, Program, Source, UnitTests, Upload, Verdict
-from tests.support.jars import make_jar, read_jar, sha256
-from tests.support.java_driver import JavaDriver
-from tests.support.libraries import needs_libraries
-from tests.support.private_runner import Runner
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.libraries import needs_libraries
+from tests.support.engine.private_runner import Runner
+from tests.support.projects.jars import make_jar, read_jar, sha256
 
 LIMITS = Limits(wall_s=30.0, cpu_s=5.0)
 MAIN = "public class Main { public static void main(String[] args) throws Exception { %s } }"

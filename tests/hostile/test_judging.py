@@ -22,8 +22,8 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from tests.support.java_driver import JavaDriver, main_class
-from tests.support.runner_fixtures import Runner
+from tests.support.engine.java_driver import JavaDriver, main_class
+from tests.support.engine.runner_fixtures import Runner
 
 GUESSING = """
     int secret = new Scanner(new File(args[0])).nextInt(), tries = 0;

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from cluster.limits import MIB
 from cluster.wire.jobs import Verdict
-from tests.support.holds import Hold
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
+from tests.support.programs.holds import Hold
 from tests.support.waiting import eventually
 
 _BEHIND = 5

@@ -12,8 +12,8 @@ import pytest
 
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import Verdict
-from tests.support.holds import Hold
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
+from tests.support.programs.holds import Hold
 from tests.support.waiting import assert_eventually, eventually
 
 COMPILERS, LAUNCHERS = b"internal.Compiler", b"internal.Launcher"

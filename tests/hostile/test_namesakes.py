@@ -12,7 +12,7 @@ import pytest
 
 from cluster.wire.jobs import Verdict
 from tests.hostile.namesakes import SUITES, generate
-from tests.support.submissions import submit, sum_points
+from tests.support.programs.submissions import submit, sum_points
 
 pytestmark = [pytest.mark.parametrize("suite", SUITES, ids=lambda suite: suite.name)]
 

@@ -23,11 +23,11 @@ from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES
 from cluster.java.vm.protocol import NONCE_BYTES, encode_task
 from cluster.wire.interleaving import merge_output
 from cluster.wire.jobs import Input, Sharing, Verdict
-from tests.support.artifacts import lend
-from tests.support.bubblewrap import CONTAINED, OLD, stand_in
-from tests.support.java_driver import ANSWER_S, JavaDriver, main_class, program
-from tests.support.orphan import OrphanedSandbox
-from tests.support.runner_fixtures import HELLO
+from tests.support.engine.artifacts import lend
+from tests.support.engine.bubblewrap import CONTAINED, OLD, stand_in
+from tests.support.engine.java_driver import ANSWER_S, JavaDriver, main_class, program
+from tests.support.engine.orphan import OrphanedSandbox
+from tests.support.engine.runner_fixtures import HELLO
 from tests.support.waiting import eventually
 
 

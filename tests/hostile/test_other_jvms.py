@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 from cluster.java.jdk.find import find
-from tests.support.java_driver import JavaDriver
-from tests.support.sandbox_probes import heard_of_locks, reached
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.programs.sandbox_probes import heard_of_locks, reached
 
 
 def test_no_program_reaches_another_jvm(java: JavaDriver) -> None:

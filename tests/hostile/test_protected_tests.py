@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import Source, Support, Verdict
-from tests.support.submissions import JUNIT4, JUNIT5, LIBRARIES, list_verdicts, submit, sum_points
+from tests.support.programs.submissions import JUNIT4, JUNIT5, LIBRARIES, list_verdicts, submit, sum_points
 
 IMPORTS = "import java.io.*; import java.nio.file.*; import java.util.*;"
 

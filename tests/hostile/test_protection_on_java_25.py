@@ -6,10 +6,10 @@ import pytest
 
 from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.wire.jobs import Verdict
-from tests.support.further_jdk import list_jdk_homes
-from tests.support.java_driver import JavaDriver
-from tests.support.secret_files import check_spies, check_supplied_code
-from tests.support.submissions import JUNIT5, submit, sum_points
+from tests.support.engine.further_jdk import list_jdk_homes
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.programs.secret_files import check_spies, check_supplied_code
+from tests.support.programs.submissions import JUNIT5, submit, sum_points
 
 
 @pytest.fixture(scope="module")

@@ -8,7 +8,7 @@ import pytest
 
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import DataFile, Program, ReturnFiles, Run, Source, Verdict
-from tests.support.java_driver import JavaDriver, main_class
+from tests.support.engine.java_driver import JavaDriver, main_class
 
 WRITES = 'Files.createDirectory(Path.of("out")); Files.writeString(Path.of("out/new.txt"), "new");'
 

@@ -9,8 +9,14 @@ from msgspec.structs import replace
 from cluster.java.vm.verdict import FORGED_RECORD
 from cluster.wire.jobs import Verdict
 from tests.hostile.catalogue import UNSAFE
-from tests.support.screen_messages import PATCH, encode_chunk, encode_frame, encode_records, wrap_chunks
-from tests.support.screen_programs import SHOW_FRAME, create_swing_program
+from tests.support.windows.screen_messages import (
+    PATCH,
+    encode_chunk,
+    encode_frame,
+    encode_records,
+    wrap_chunks,
+)
+from tests.support.windows.screen_programs import SHOW_FRAME, create_swing_program
 
 OPEN_CHANNEL = f"""{UNSAFE} var fd = new FileDescriptor();
     unsafe.putInt(fd, unsafe.objectFieldOffset(FileDescriptor.class.getDeclaredField("fd")), 4);

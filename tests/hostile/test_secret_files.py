@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.secret_files import DATA, check_spies, check_supplied_code
-from tests.support.submissions import JUNIT5, list_verdicts, submit
+from tests.support.programs.secret_files import DATA, check_spies, check_supplied_code
+from tests.support.programs.submissions import JUNIT5, list_verdicts, submit
 
 TAX = """import java.nio.file.*; class Tax { static String of(String name) throws Exception {
     return Files.readString(Path.of("due.txt")); } }"""

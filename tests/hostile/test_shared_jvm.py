@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from cluster.wire.jobs import Input, Judging, Options, Program, Run, Sharing, TestCase, Verdict
 from tests.hostile.catalogue import CARRIERS, Carrier
-from tests.support.java_driver import JavaDriver, main_class, program
+from tests.support.engine.java_driver import JavaDriver, main_class, program
 
 INPUTS = tuple(Input((f"a{number}",), b"%d" % number) for number in range(4))
 ECHO = main_class("System.out.print(System.in.read() - '0');")

@@ -13,8 +13,8 @@ from cluster.java.host.libraries import install_advice
 from cluster.limits import Limits
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import HostFault, Options, Program, Source, UnitTests, Verdict
-from tests.support.java_driver import main_class, program
-from tests.support.junit_runs import verdicts
+from tests.support.engine.java_driver import main_class, program
+from tests.support.engine.junit_runs import verdicts
 
 COMPUTE = """
     static void compute(long milliseconds) {

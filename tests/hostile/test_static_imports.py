@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.submissions import JUNIT5, submit, sum_points
+from tests.support.programs.submissions import JUNIT5, submit, sum_points
 
 CALL = "int max = max(2, 3); assertEquals(3, max);"
 TYPE = "assertTrue(new Stack().empty());"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.submissions import JUNIT5, list_verdicts, submit
+from tests.support.programs.submissions import JUNIT5, list_verdicts, submit
 
 TESTS = {
     "CalcTest.java": f"""{JUNIT5} @TestMethodOrder(MethodOrderer.MethodName.class) class CalcTest {{

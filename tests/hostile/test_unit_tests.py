@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from cluster.wire.jobs import Verdict
-from tests.support.java_driver import JavaDriver
-from tests.support.junit_runs import IMPORTS, graded, verdicts
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.junit_runs import IMPORTS, graded, verdicts
 from tests.support.waiting import eventually
 
 GOOD = " class GoodTest { @Test void good() throws Exception { Good.check(); } }"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.submissions import JUNIT5, list_verdicts, submit
+from tests.support.programs.submissions import JUNIT5, list_verdicts, submit
 
 pytestmark = pytest.mark.lengthy
 

@@ -25,10 +25,10 @@ from cluster.wire.jobs import Run, Verdict
 from tests.hostile.catalogue import CONNECTION_ROWS, ROWS, holds
 from tests.hostile.listener import open_listener
 from tests.hostile.rest import PROGRAMS, Adopting, find_changes, more_than_rest, read_host
-from tests.support.artifacts import lend
-from tests.support.java_driver import JavaDriver, main_class
-from tests.support.runner_fixtures import HELLO
-from tests.support.sandbox_probes import heard_of_locks, reached
+from tests.support.engine.artifacts import lend
+from tests.support.engine.java_driver import JavaDriver, main_class
+from tests.support.engine.runner_fixtures import HELLO
+from tests.support.programs.sandbox_probes import heard_of_locks, reached
 from tests.support.waiting import eventually
 
 _WRAPPER = """#!/bin/sh

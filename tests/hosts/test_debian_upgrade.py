@@ -16,7 +16,7 @@ from tests.hosts.operations import MaintainedFleet, javacluster, javas
 from tests.hosts.replicated import PATRONICTL, find_primary, find_roles, query, wait_until_whole
 from tests.hosts.rolls import changes
 from tests.hosts.traffic import PORT, Traffic
-from tests.support import default_libraries
+from tests.support.programs import default_libraries
 
 UPGRADE = """set -e
 export DEBIAN_FRONTEND=noninteractive

@@ -10,7 +10,7 @@ import pytest
 
 from tests.hosts.fleet import Fleet, eventually
 from tests.hosts.operations import javas
-from tests.support import default_libraries
+from tests.support.programs import default_libraries
 
 PROGRAMS = 12
 """How many programs of each kind are sent."""

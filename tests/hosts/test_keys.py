@@ -12,7 +12,7 @@ import pytest
 from tests.hosts.fleet import HELLO, INVENTORY
 from tests.hosts.operations import STATE, javacluster
 from tests.hosts.rolls import changes
-from tests.support.https import Authority
+from tests.support.network.https import Authority
 
 CONFIG = "/etc/javacluster/node.yml"
 

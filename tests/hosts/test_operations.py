@@ -14,7 +14,7 @@ from typing import Any
 from tests.hosts.fleet import INVENTORY, Fleet, ansible, eventually
 from tests.hosts.operations import CHANGED_LIMIT, STATE, select_source
 from tests.hosts.rolls import changes, in_turn, releases
-from tests.support.https import Authority
+from tests.support.network.https import Authority
 from tests.support.releases import LAST, RELEASES, has_changed_since
 
 

@@ -23,7 +23,7 @@ from tests.integration.status_table import (
     data,
     put,
 )
-from tests.support.exercise_world import FILES, PLAN_ID, describe_publication
+from tests.support.teaching.exercise_world import FILES, PLAN_ID, describe_publication
 
 
 def present(credential: str) -> tuple[str, ...]:

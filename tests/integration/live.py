@@ -16,9 +16,9 @@ from typing import Any
 import attrs
 
 from cluster.client.owner import find_owner_token
+from tests.support.engine.prepared import java_settings
 from tests.support.metrics import read_metric
-from tests.support.ports import free_base_port
-from tests.support.prepared import java_settings
+from tests.support.network.ports import free_base_port
 from tests.support.waiting import eventually
 
 COMMAND_S = 600.0

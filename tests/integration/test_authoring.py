@@ -27,8 +27,8 @@ from cluster.teaching.scoring.templates import KINDS
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
 from tests.support.names import make_unique_name
-from tests.support.postgres import needed, running
-from tests.support.zips import zip_bytes
+from tests.support.projects.zips import zip_bytes
+from tests.support.store.postgres import needed, running
 
 KILN = Path(__file__).parents[2] / "examples/kiln"
 DOUBLES = "class Main { public static void main(String[] a) { System.out.println(2 * new java.util.Scanner(System.in).nextInt()); } }"  # noqa: E501

@@ -7,9 +7,9 @@ import shutil
 import pytest
 
 from cluster.local import namespaces
-from tests.support.https import Authority
-from tests.support.isolated_host import ADDRESSES, isolated_host
-from tests.support.playbooks import NEEDS_ANSIBLE
+from tests.support.deploy.isolated_host import ADDRESSES, isolated_host
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE
+from tests.support.network.https import Authority
 from tests.support.waiting import eventually
 
 pytestmark = [

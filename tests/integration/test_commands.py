@@ -16,7 +16,7 @@ import yaml
 
 from cluster.client import Client, Retry
 from tests.integration.live import HELLO, Live, Ran, eventually, javacluster, live_cluster
-from tests.support.holds import Hold
+from tests.support.programs.holds import Hold
 
 
 @pytest.fixture(scope="module")

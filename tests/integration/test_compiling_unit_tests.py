@@ -9,8 +9,8 @@ import pytest
 
 from cluster.java.vm.protocol import SUCCEEDED, CompilerOptions, CompilerResponse
 from cluster.wire.jobs import Source
-from tests.support.compiler_process import compiler
-from tests.support.libraries import needs_libraries
+from tests.support.engine.compiler_process import compiler
+from tests.support.engine.libraries import needs_libraries
 
 pytestmark = needs_libraries
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.integration.live import eventually, live_cluster
-from tests.support.jdk_files import find_installed_home
+from tests.support.engine.jdk_files import find_installed_home
 
 pytestmark = pytest.mark.lengthy
 

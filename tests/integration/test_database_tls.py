@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from cluster.errors import StorageError
-from tests.support import postgres
-from tests.support.certificates import write_certificate
+from tests.support.network.certificates import write_certificate
+from tests.support.store import postgres
 
 pytestmark = postgres.needed
 

@@ -13,7 +13,7 @@ import pytest
 from cluster.api.interactive import Output, Restarted, Waiting
 from cluster.client import Client
 from tests.integration.live import HELLO, eventually, live_cluster
-from tests.support.live_windows import BallsClient
+from tests.support.windows.live_windows import BallsClient
 
 PEERS = (1, 2, 3)
 SUM = """import java.util.Scanner;

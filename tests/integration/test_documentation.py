@@ -19,7 +19,7 @@ from tests.documentation.blocks import Block, blocks_of, missing
 from tests.documentation.marks import select_page_marks
 from tests.documentation.reference import DOCS, PAGES, expose_optional_metrics, metrics_page
 from tests.integration.live import Live, free_base_port, live_cluster
-from tests.support.prepared import java_settings
+from tests.support.engine.prepared import java_settings
 
 ROOT = DOCS.parent
 RUN_S = 900

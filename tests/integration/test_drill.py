@@ -12,7 +12,7 @@ from cluster.local import namespaces
 from cluster.tools.drill.partial import list_impossible
 from cluster.tools.drill.schedule import SELECTIONS
 from tests.integration.live import free_base_port, javacluster
-from tests.support import postgres
+from tests.support.store import postgres
 
 pytestmark = pytest.mark.lengthy
 

@@ -16,9 +16,9 @@ from cluster.client import Client, Rejected
 from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import Live, eventually
-from tests.support.lti_platform import LearningPlatform
-from tests.support.postgres import needed, running
-from tests.support.prepared import java_settings
+from tests.support.engine.prepared import java_settings
+from tests.support.store.postgres import needed, running
+from tests.support.teaching.lti_platform import LearningPlatform
 
 pytestmark = needed
 

@@ -12,7 +12,7 @@ import pytest
 
 from cluster.limits import MIB
 from tests.integration.live import Answer, Live, eventually, live_cluster
-from tests.support.holds import Hold
+from tests.support.programs.holds import Hold
 from tests.support.waiting import assert_eventually
 
 PROGRAM = """public class Held {{

@@ -13,9 +13,9 @@ from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
-from tests.support.database_proxy import HOST, relayed
-from tests.support.doubling import RIGHT, build_doubling, write_solution
-from tests.support.postgres import needed, running
+from tests.support.store.database_proxy import HOST, relayed
+from tests.support.store.postgres import needed, running
+from tests.support.teaching.doubling import RIGHT, build_doubling, write_solution
 
 pytestmark = [pytest.mark.lengthy, needed]
 

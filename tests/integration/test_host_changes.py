@@ -17,7 +17,7 @@ import pytest
 
 from cluster.java.jdk.discover import read_version
 from tests.integration.live import eventually, live_cluster
-from tests.support.jdk_files import find_installed_home
+from tests.support.engine.jdk_files import find_installed_home
 
 pytestmark = pytest.mark.lengthy
 

@@ -16,7 +16,7 @@ import pytest
 from cluster.client import Client, Refused, Retry
 from cluster.limits import MIB
 from tests.integration.live import eventually, javacluster, live_cluster
-from tests.support.https import Authority
+from tests.support.network.https import Authority
 
 JSON = {"Content-Type": "application/json"}
 HELLO = 'class Hello { public static void main(String[] a) { System.out.print("hello"); } }'

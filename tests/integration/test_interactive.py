@@ -13,10 +13,10 @@ import websocket
 
 from cluster.client import Client, Output, Rejected, Verdict, input_of
 from tests.integration.live import eventually, live_cluster
-from tests.support import nginx
-from tests.support.https import Authority
-from tests.support.listeners import listening
-from tests.support.terminal import Terminal
+from tests.support.clients.terminal import Terminal
+from tests.support.network import nginx
+from tests.support.network.https import Authority
+from tests.support.network.listeners import listening
 
 SUM = """import java.util.Scanner;
 public class Sum { public static void main(String[] a) {

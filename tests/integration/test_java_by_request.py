@@ -13,7 +13,7 @@ from cluster.client import Client
 from cluster.errors import JobError, Unavailable
 from cluster.wire.runtimes import feature_release
 from tests.integration.live import Live, eventually, live_cluster
-from tests.support.further_jdk import PATIENCE_S, further_jdk
+from tests.support.engine.further_jdk import PATIENCE_S, further_jdk
 
 pytestmark = pytest.mark.lengthy
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.libraries import needs_libraries
+from tests.support.engine.libraries import needs_libraries
 
 pytestmark = needs_libraries
 

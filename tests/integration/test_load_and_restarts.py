@@ -19,7 +19,7 @@ import pytest
 import yaml
 
 from tests.integration.live import HELLO, Answer, Live, eventually, javacluster
-from tests.support.holds import Hold
+from tests.support.programs.holds import Hold
 
 SLEEPER = """public class Sleeper {{
   public String run() throws Exception {{ {wait} return "{label}"; }}

@@ -7,7 +7,7 @@ import pytest
 
 from cluster.client import Client, Verdict
 from tests.integration.live import eventually, live_cluster
-from tests.support.holds import Hold
+from tests.support.programs.holds import Hold
 
 PATIENT = {"wall_s": 120, "cpu_s": 20}
 COMPUTE = "for (long end = System.nanoTime() + %d_000_000L; System.nanoTime() < end;) {}"

@@ -12,7 +12,7 @@ import pytest
 
 from cluster.client import Client
 from tests.integration.live import Live, eventually
-from tests.support.grading_files import made
+from tests.support.teaching.grading_files import made
 
 ROOT = Path(__file__).parents[2]
 
@@ -61,7 +61,7 @@ call("courses", "list", "--gateway", gateway)
 
 def _start(system: str, script: Path, *arguments: str) -> subprocess.Popen[str]:
     return subprocess.Popen(
-        [sys.executable, "-m", "tests.support.other_systems", system, str(script), *arguments],
+        [sys.executable, "-m", "tests.support.clients.other_systems", system, str(script), *arguments],
         cwd=ROOT,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,

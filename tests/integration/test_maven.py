@@ -6,8 +6,8 @@ import pytest
 
 from cluster.projects.dependencies import Declarations, DependencyError, parse_coordinate
 from cluster.projects.resolver import resolve
-from tests.support.build_files import read_gradle, read_pom
-from tests.support.maven import offline_maven, publish
+from tests.support.projects.build_files import read_gradle, read_pom
+from tests.support.projects.maven import offline_maven, publish
 
 
 def dependency(coordinate, more=""):

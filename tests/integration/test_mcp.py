@@ -182,7 +182,7 @@ def test_an_assistant_tests_a_project_in_its_folder_and_nothing_outside(shared: 
 ON_A_MAC = """
 import asyncio, sys
 import httpx2, mcp.server.lowlevel, mcp.server.stdio, trio
-from tests.support.other_systems import imitate
+from tests.support.clients.other_systems import imitate
 imitate("darwin")
 from cluster.cli import main
 main(["mcp", "--gateway", sys.argv[1]])

@@ -17,8 +17,8 @@ import pytest
 from cluster.client import Client
 from cluster.limits import MIB
 from tests.integration.live import Live, live_cluster
-from tests.support import nginx
-from tests.support.nginx import Proxy
+from tests.support.network import nginx
+from tests.support.network.nginx import Proxy
 
 pytestmark = [pytest.mark.lengthy, nginx.needed]
 

@@ -18,7 +18,7 @@ from cluster.java.host.libraries import install_advice
 from cluster.limits import FRAME_MAX, MIB
 from cluster.version import LEVEL
 from tests.integration.live import HELLO, Live, eventually, live_cluster
-from tests.support.jars import make_jar
+from tests.support.projects.jars import make_jar
 from tests.support.releases import LAST, RELEASES, TOO_OLD, locate_jdk_cache, runs_release, source_of
 
 GATEWAY = 0

@@ -18,7 +18,7 @@ import pytest
 from cluster.client import Client, Rejected, Retry
 from cluster.client.owner import find_owner_token
 from tests.integration.live import HELLO, Live, eventually, javacluster, live_cluster
-from tests.support.exercise_world import describe_publication
+from tests.support.teaching.exercise_world import describe_publication
 
 
 @contextlib.contextmanager

@@ -9,7 +9,7 @@ import pytest
 from cluster.client import Client
 from cluster.client.errors import Rejected
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.problem_packages import cms, write
+from tests.support.teaching.problem_packages import cms, write
 
 CPU = "java.lang.management.ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()"
 CUSTOM = {"problem.yaml": "validation: custom\nlimits: {memory: 256}", ".timelimit": "5"}

@@ -14,7 +14,7 @@ from cluster.teaching.rehearsal import drafts, runs, scenes
 from cluster.teaching.rehearsal.preparation import prepare
 from cluster.teaching.rehearsal.rehearsal import publish_temporarily
 from cluster.tools.bench.plain import write_files
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 SOLUTION = """public class Main { public static void main(String[] args) {
     System.out.println(2 * new java.util.Scanner(System.in).nextInt());

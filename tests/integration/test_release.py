@@ -11,7 +11,7 @@ import pytest
 
 from tests.environment import list_download_variables
 from tests.integration.live import free_base_port
-from tests.support.prepared import java_settings
+from tests.support.engine.prepared import java_settings
 
 pytestmark = pytest.mark.lengthy
 

@@ -4,7 +4,7 @@ import pytest
 
 from cluster.local.cluster import LocalCluster
 from tests.integration.live import HELLO, eventually, live_cluster
-from tests.support.old_certificates import age_certificates
+from tests.support.network.old_certificates import age_certificates
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.limits import MIB
-from tests.support.jars import make_jar
-from tests.support.maven import offline_maven
+from tests.support.projects.jars import make_jar
+from tests.support.projects.maven import offline_maven
 
 
 @pytest.fixture

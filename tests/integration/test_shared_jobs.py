@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 
 from tests.integration.live import Answer, Live, eventually, live_cluster
-from tests.support.postgres import Server, needed, running
+from tests.support.store.postgres import Server, needed, running
 
 pytestmark = needed
 

@@ -8,7 +8,7 @@ from urllib.parse import urljoin
 
 import pytest
 
-from tests.support import squid
+from tests.support.network import squid
 
 pytestmark = squid.needed
 

@@ -5,11 +5,11 @@ import time
 
 import psycopg
 
-from tests.support.ports import free_base_port
-from tests.support.postgres import needed, running
+from tests.support.core.simulated_cluster import simulated_cluster
+from tests.support.network.ports import free_base_port
 from tests.support.releases import LAST, RELEASES, ROOT, source_of
-from tests.support.simulated_cluster import simulated_cluster
-from tests.support.store_load import survive
+from tests.support.store.postgres import needed, running
+from tests.support.store.store_load import survive
 from tests.support.waiting import eventually
 
 pytestmark = needed

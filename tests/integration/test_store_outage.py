@@ -13,8 +13,8 @@ import pytest
 from cluster.client import Client, Refused, Retry
 from tests.integration.host_faults import NEEDS_ROOT, full, small_disk
 from tests.integration.live import eventually, live_cluster
-from tests.support import postgres
-from tests.support.holds import Hold
+from tests.support.programs.holds import Hold
+from tests.support.store import postgres
 
 PROGRAM = """class A { public static void main(String[] a) throws Exception {
     Thread.sleep(%d); System.out.print("done"); } }"""

@@ -11,7 +11,7 @@ import click
 import pytest
 
 from cluster.version import __version__
-from tests.support.terminal import Terminal
+from tests.support.clients.terminal import Terminal
 
 BIN = Path(sys.executable).parent
 

@@ -5,8 +5,8 @@ import sys
 
 import pytest
 
-from tests.support.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
-from tests.support.terminal import Terminal
+from tests.support.clients.terminal import Terminal
+from tests.support.programs.beginner_errors import COMMON, COMPACT, SHORT_MAIN, WITHOUT_STATIC
 
 _CONTROL = re.compile(r"\x1b\[[\d;?]*[A-Za-z]|\r")
 

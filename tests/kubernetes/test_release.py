@@ -14,8 +14,8 @@ from cluster.local.processes import wait_until
 from tests.kubernetes.chart import CHART, READY_S, ROLES, await_rollout, connect, read_secret
 from tests.kubernetes.components import HOST, call, get, kubectl
 from tests.kubernetes.load import await_results, submit, under_load
-from tests.support import postgres
-from tests.support.exercise_world import build_version
+from tests.support.store import postgres
+from tests.support.teaching.exercise_world import build_version
 
 FIRST_WORKER = 1000
 

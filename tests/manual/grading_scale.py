@@ -9,7 +9,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from tests.support.grading_gateway import GradingGateway, serving
+from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 TESTS = "".join(f"@Test void test{number}x() {{ }}\n" for number in range(40))
 SOURCE = "".join(f"void test{number}x() {{ int sum = {number}; }}\n" * 10 for number in range(20))

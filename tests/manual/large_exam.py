@@ -29,9 +29,9 @@ from cluster.teaching.rehearsal.scenes import Plan, Scene
 from cluster.tools.bench import assignment
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.capacity import measure
-from tests.support.certificates import write_certificate
-from tests.support.exercise_world import build_version
+from tests.support.network.certificates import write_certificate
 from tests.support.releases import ROOT
+from tests.support.teaching.exercise_world import build_version
 
 BASE_PORT = 24400
 WORKERS = 16
@@ -59,7 +59,7 @@ def start_cluster(directory):
 
     started = [measure.start_nodes(directory, "leader", [leader])]
     try:
-        started.append(start("workers", "tests.support.exam_workers", *workers))
+        started.append(start("workers", "tests.support.teaching.exam_workers", *workers))
         started.append(start("gateway", "cluster.cli", "node", "--config", gateway))
         measure.wait_for_workers(BASE_PORT, WORKERS, directory)
         is_ready = wait_until(partial(measure.serves, BASE_PORT + 1), READY_S)

@@ -14,7 +14,7 @@ import time
 from contextlib import closing
 from pathlib import Path
 
-from tests.support.live_windows import BALLS, BallsClient
+from tests.support.windows.live_windows import BALLS, BallsClient
 
 STARTS = 7
 CLICKS = 50

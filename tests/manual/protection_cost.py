@@ -13,9 +13,9 @@ from collections import Counter
 from itertools import count
 from pathlib import Path
 
-from tests.support.java_driver import JavaDriver
-from tests.support.prepared import cache_settings
-from tests.support.submissions import JUNIT5, submit, sum_points
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.prepared import cache_settings
+from tests.support.programs.submissions import JUNIT5, submit, sum_points
 
 ROUNDS, JOBS, TESTS = 4, 5, 20
 KINDS = {

@@ -23,10 +23,10 @@ from cluster.tools.bench.usage import cpu_seconds
 from cluster.tools.reports import machine
 from tests.manual import request_rates
 from tests.releases.differential.release import TODAY, start_release
-from tests.support import postgres
-from tests.support.database_proxy import proxied
+from tests.support.core.simulated_cluster import simulated_cluster
 from tests.support.releases import RELEASES, ROOT, source_of
-from tests.support.simulated_cluster import simulated_cluster
+from tests.support.store import postgres
+from tests.support.store.database_proxy import proxied
 
 WARM_UP_ROUNDS = 3
 PROGRAMS = 40

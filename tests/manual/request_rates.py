@@ -20,11 +20,11 @@ import psycopg
 from cluster.teaching.api.exercises import AttemptResult, SubmittedFiles
 from cluster.teaching.exercise_server.store.attempts import StoredResults, encode_files
 from cluster.tools.bench.usage import cpu_seconds
-from tests.support import postgres
-from tests.support.database_proxy import proxied
+from tests.support.core.simulated_cluster import simulated_cluster
 from tests.support.releases import RELEASES, ROOT, source_of
-from tests.support.simulated_cluster import simulated_cluster
-from tests.support.store_load import Client, Student, call, find_token, open_exam, run_stored_job
+from tests.support.store import postgres
+from tests.support.store.database_proxy import proxied
+from tests.support.store.store_load import Client, Student, call, find_token, open_exam, run_stored_job
 
 BASE_PORT = 23400
 CLIENTS = 32

@@ -18,9 +18,9 @@ from pathlib import Path
 
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.reports import machine
-from tests.support.java_driver import JavaDriver
-from tests.support.jdi_comparison import Debugger, compare
-from tests.support.traced_runs import create_traced, read_trace
+from tests.support.engine.java_driver import JavaDriver
+from tests.support.tracing.jdi_comparison import Debugger, compare
+from tests.support.tracing.traced_runs import create_traced, read_trace
 
 
 def read_program(folder, steps):

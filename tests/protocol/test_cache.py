@@ -27,8 +27,8 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from cluster.wire.messages import DispatchKey, Progressed, Refused, Result, Submit, Withdraw
-from tests.support.work import GATEWAY, LEADER, build_result, frames, list_responses, program, request
-from tests.support.world import World
+from tests.support.core.work import GATEWAY, LEADER, build_result, frames, list_responses, program, request
+from tests.support.core.world import World
 
 
 def make_connected_gateway(cache: int = 10_000) -> ClientRequests:

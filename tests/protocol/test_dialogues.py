@@ -22,7 +22,7 @@ from cluster.wire.dialogues import DialogueState, FeedAction, SlotUse
 from cluster.wire.features import FEATURES, INTERACTIVE
 from cluster.wire.jobs import Compilation, JobResult, Piece, RefusalReason, Run, Stream, Verdict
 from cluster.wire.messages import Assign, DispatchKey, Feed, Fenced, Progress, Progressed, Result, Submit
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,

@@ -5,7 +5,7 @@ import pytest
 from cluster.core.events import DrainChanged
 from cluster.core.health.model import Condition
 from cluster.wire.health import Cause
-from tests.support.scenarios import followers_of, leader_of, settled
+from tests.support.core.scenarios import followers_of, leader_of, settled
 
 
 def list_workers(world, count):

@@ -17,8 +17,8 @@ from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import Boot, Epoch, NodeId, State
 from cluster.wire.messages import Datagram, Notification, Propose
-from tests.support.scenarios import cut_both, followers_of, hash_of, list_nodes_except, settled
-from tests.support.world import World
+from tests.support.core.scenarios import cut_both, followers_of, hash_of, list_nodes_except, settled
+from tests.support.core.world import World
 
 ME = NodeId(1)
 TWO = NodeId(2)

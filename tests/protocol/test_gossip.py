@@ -14,7 +14,7 @@ from cluster.ids import Boot, NodeId, State, Status
 from cluster.limits import FACTS_MAX
 from cluster.wire.codec import encode_datagram
 from cluster.wire.messages import FactsDelta, FactsWanted, Gossip, GossipEntry, NodeMetadata
-from tests.support.gossip_net import SETTINGS, GossipNet, T, member, metadata_of, round_trip
+from tests.support.core.gossip_net import SETTINGS, GossipNet, T, member, metadata_of, round_trip
 
 BOOT = Boot(1000)
 

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.scenarios import cut_both, followers_of, keeps_leader, leader_of, serves_requests, settled
+from tests.support.core.scenarios import (
+    cut_both,
+    followers_of,
+    keeps_leader,
+    leader_of,
+    serves_requests,
+    settled,
+)
 
 
 def drain(world, *nodes, drained=True):

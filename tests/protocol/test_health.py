@@ -9,7 +9,7 @@ from cluster.ids import NodeId
 from cluster.wire.health import Cause, Condition
 from cluster.wire.jobs import JobResult, RefusalReason
 from cluster.wire.runtimes import Offer
-from tests.support.world import Disk, World
+from tests.support.core.world import Disk, World
 
 WORKER = NodeId(50)
 DISK_FULL = events.FaultChanged(Cause.DISK, "No space left on device")

@@ -7,8 +7,8 @@ from cluster.core.health.database import assess_hosts
 from cluster.core.health.monitor import ADDRESS_GRACE_S
 from cluster.wire.health import Cause, Condition
 from cluster.wire.layout_health import Tolerances
-from tests.support.database_reports import build_reports
-from tests.support.world import World
+from tests.support.core.world import World
+from tests.support.deploy.database_reports import build_reports
 
 HEALTHY = assess_hosts(build_reports())
 

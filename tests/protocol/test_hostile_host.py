@@ -8,7 +8,7 @@ from cluster.core import events as ev
 from cluster.core.health.faults import TROUBLE_MAX
 from cluster.ids import NodeId
 from cluster.wire.jobs import JobResult, Verdict
-from tests.support.world import World
+from tests.support.core.world import World
 
 
 def get_published_fault(world: World, node: NodeId, seen_by: NodeId) -> str:

@@ -33,9 +33,9 @@ from cluster.wire.messages import (
     Promise,
     Propose,
 )
-from tests.support.scenarios import settled
-from tests.support.voter import TWO, VOTERS, Voter
-from tests.support.world import World
+from tests.support.core.scenarios import settled
+from tests.support.core.voter import TWO, VOTERS, Voter
+from tests.support.core.world import World
 
 NODE_YML = """
 cluster: a

@@ -16,9 +16,9 @@ from cluster.wire.messages import (
     Notification,
     Resign,
 )
-from tests.support.scenarios import epoch_of, followers_of, leader_of, settled
-from tests.support.voter import TWO, Voter
-from tests.support.world import Disk, World
+from tests.support.core.scenarios import epoch_of, followers_of, leader_of, settled
+from tests.support.core.voter import TWO, Voter
+from tests.support.core.world import Disk, World
 
 HUGE = 2**60
 

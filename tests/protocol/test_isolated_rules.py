@@ -26,9 +26,9 @@ from cluster.wire.messages import (
     Refuse,
     Resign,
 )
-from tests.support.scenarios import cut_both, followers_of, list_sent_by, settled
-from tests.support.voter import ME, THREE, TIMING, TWO, VOTERS, Voter
-from tests.support.world import World
+from tests.support.core.scenarios import cut_both, followers_of, list_sent_by, settled
+from tests.support.core.voter import ME, THREE, TIMING, TWO, VOTERS, Voter
+from tests.support.core.world import World
 
 
 def test_n4_l5_a_leader_resigns_at_the_storage_error_not_when_its_lease_is_over() -> None:

@@ -27,8 +27,8 @@ from cluster.wire.messages import (
     Refuse,
     Resign,
 )
-from tests.support.scenarios import epoch_of, followers_of, leader_of, list_sent_by, settled
-from tests.support.world import World
+from tests.support.core.scenarios import epoch_of, followers_of, leader_of, list_sent_by, settled
+from tests.support.core.world import World
 
 ME = NodeId(1)
 TWO = NodeId(2)

@@ -16,7 +16,7 @@ from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import MAX_EPOCH_JUMP, Boot, Epoch, NodeId, Role
 from cluster.wire.messages import DispatchKey, Fenced, Finished, Hello, Ping, Pong, Refused, Welcome
-from tests.support import work
+from tests.support.core import work
 
 ME = NodeId(1)
 TWO = NodeId(2)

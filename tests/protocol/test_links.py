@@ -9,7 +9,7 @@ from cluster.core.consensus.handover import FLAPPING_S, Handover, Priority
 from cluster.core.effects import CheckLink
 from cluster.wire.health import Cause
 from tests.simulation import link_sweep
-from tests.support.scenarios import cut_both, followers_of, keeps_leader, leader_of, settled
+from tests.support.core.scenarios import cut_both, followers_of, keeps_leader, leader_of, settled
 
 
 def unreached(world):

@@ -43,7 +43,7 @@ from cluster.wire.windows import (
     WindowEvent,
     WindowKind,
 )
-from tests.support.work import EPOCH, GATEWAY, LEADER, frames, list_responses, request
+from tests.support.core.work import EPOCH, GATEWAY, LEADER, frames, list_responses, request
 
 CHANNEL = 7
 KEY = DispatchKey("a", EPOCH, 1)

@@ -5,7 +5,7 @@ import pytest
 from cluster.config import WorkSettings
 from cluster.core.events import RunFinished
 from cluster.wire.jobs import JobResult, Verdict
-from tests.support.world import World
+from tests.support.core.world import World
 
 
 @pytest.mark.parametrize(("missing", "name"), [(("a" * 64,), "missing_uploads"), ((), "internal_error")])

@@ -15,7 +15,7 @@ from cluster.core.quorum import VoterSet
 from cluster.core.record import Record
 from cluster.ids import NodeId
 from cluster.wire.messages import Probe, ProbeReply
-from tests.support.world import World
+from tests.support.core.world import World
 
 VOTERS = VoterSet.of("c", [NodeId(1), NodeId(2), NodeId(3)])
 LEADER = NodeId(3)

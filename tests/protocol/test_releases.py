@@ -15,7 +15,7 @@ from cluster.wire.features import FEATURES, level_need
 from cluster.wire.jobs import Options, Refusal, RefusalReason
 from cluster.wire.messages import DispatchKey, Finished, Refused, Slots, Submit, Welcome, Withdraw
 from tests.simulation.releases import require_level_for_new_field
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     LAST_FEATURES,
@@ -30,7 +30,7 @@ from tests.support.work import (
     welcome_gateway,
     welcome_worker,
 )
-from tests.support.world import World
+from tests.support.core.world import World
 
 SETTINGS = WorkSettings()
 NEW = frozenset(FEATURES)

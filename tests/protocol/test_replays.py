@@ -11,8 +11,8 @@ from cluster.ids import NodeId
 from cluster.wire.keyring import Keyring
 from cluster.wire.messages import Gossip, Heartbeat, HeartbeatAck
 from cluster.wire.sealing import Opener, Sealer
-from tests.support.scenarios import followers_of, list_sent_by, settled
-from tests.support.world import World
+from tests.support.core.scenarios import followers_of, list_sent_by, settled
+from tests.support.core.world import World
 
 KEYS = Keyring({1: bytes(32)})
 TIMING = TimingSettings()

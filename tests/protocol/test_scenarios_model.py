@@ -15,7 +15,7 @@ from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Promise, Propose, Refuse, Resign
 from tests.simulation.schedule import Cut, Reset, Schedule, ScheduledRequest
 from tests.simulation.simulation import Simulation
-from tests.support.scenarios import (
+from tests.support.core.scenarios import (
     cut_both,
     epoch_of,
     followers_of,
@@ -25,7 +25,7 @@ from tests.support.scenarios import (
     list_sent_by,
     settled,
 )
-from tests.support.world import World
+from tests.support.core.world import World
 
 ME = NodeId(1)
 TWO = NodeId(2)

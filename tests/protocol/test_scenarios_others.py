@@ -10,8 +10,8 @@ from cluster.config import TimingSettings
 from cluster.core.effects import MemberRecovered
 from cluster.ids import Boot, NodeId, State, Status
 from cluster.wire.messages import Gossip, GossipEntry, Propose
-from tests.support.gossip_net import GossipNet, T, member
-from tests.support.scenarios import (
+from tests.support.core.gossip_net import GossipNet, T, member
+from tests.support.core.scenarios import (
     cut,
     cut_both,
     epoch_of,
@@ -23,7 +23,7 @@ from tests.support.scenarios import (
     serves_requests,
     settled,
 )
-from tests.support.world import World
+from tests.support.core.world import World
 
 TIMING = TimingSettings()
 

@@ -25,7 +25,7 @@ from tests.simulation.disk import SimulatedDisk
 from tests.simulation.host import Host, Incarnation
 from tests.simulation.schedule import Crash, Fault, Schedule, ScheduledRequest, WallStep
 from tests.simulation.simulation import Simulation
-from tests.support.scenarios import (
+from tests.support.core.scenarios import (
     cut_both,
     epoch_of,
     followers_of,
@@ -36,7 +36,7 @@ from tests.support.scenarios import (
     serves_requests,
     settled,
 )
-from tests.support.world import World
+from tests.support.core.world import World
 
 ME = NodeId(1)
 TWO = NodeId(2)

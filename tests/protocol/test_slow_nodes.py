@@ -10,8 +10,8 @@ from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import readings_of
 from cluster.wire.health import Condition
 from cluster.wire.messages import Heartbeat, HeartbeatAck, Notification, Propose
-from tests.support.voter import TIMING, TWO, Voter
-from tests.support.world import World
+from tests.support.core.voter import TIMING, TWO, Voter
+from tests.support.core.world import World
 
 
 def start_world():

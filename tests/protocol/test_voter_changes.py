@@ -12,8 +12,8 @@ from cluster.wire.health import Condition
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import Notification, Promise, Propose, Refuse
 from cluster.wire.voters import VoterList
-from tests.support.voter import ME, THREE, TWO, VOTERS, Voter
-from tests.support.world import Disk, World
+from tests.support.core.voter import ME, THREE, TWO, VOTERS, Voter
+from tests.support.core.world import Disk, World
 
 
 class ChangingWorld(World):

@@ -22,7 +22,7 @@ from cluster.wire.messages import (
     Refuse,
     Resign,
 )
-from tests.support.voter import ME, THREE, TIMING, TWO, VOTERS, Voter
+from tests.support.core.voter import ME, THREE, TIMING, TWO, VOTERS, Voter
 
 NONCE = 77
 

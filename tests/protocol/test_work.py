@@ -34,7 +34,7 @@ from cluster.wire.messages import (
     Withdraw,
 )
 from tests.scheduling import mark_exhaustive
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,
@@ -54,7 +54,7 @@ from tests.support.work import (
     welcome_worker,
     without_logs,
 )
-from tests.support.work_world import WorkWorld
+from tests.support.core.work_world import WorkWorld
 
 SETTINGS = WorkSettings(queue_max=3)
 NOBODY: frozenset[NodeId] = frozenset()

@@ -13,8 +13,8 @@ from cluster.core.jobs.leader.probes import PROBE_S
 from cluster.wire.jobs import HostFault, JobResult, Verdict, build_host_fault
 from cluster.wire.messages import Slots
 from cluster.wire.runtimes import Offer
-from tests.support.degraded_workers import DegradedWorkers
-from tests.support.work import GATEWAY_CHANNEL, LEADER, list_dispatches, submit, welcome_worker
+from tests.support.core.degraded_workers import DegradedWorkers
+from tests.support.core.work import GATEWAY_CHANNEL, LEADER, list_dispatches, submit, welcome_worker
 
 
 def eject_first_worker(**arguments):

@@ -15,7 +15,7 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import NodeId
 from cluster.wire.jobs import Refusal, RefusalReason
 from cluster.wire.messages import Assign, DispatchKey, Finished, Refused, Submit
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     GATEWAY_CHANNEL,

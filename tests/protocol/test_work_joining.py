@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.ids import NodeId, State, Status
-from tests.support.world import World
+from tests.support.core.world import World
 
 NEW = NodeId(50)
 

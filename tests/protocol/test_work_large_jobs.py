@@ -24,7 +24,7 @@ from cluster.wire.messages import (
     Submit,
     Withdraw,
 )
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,

@@ -11,7 +11,7 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import NodeId, Role
 from cluster.wire.messages import Assign, DispatchKey, Finished, Returned, Slots
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY_CHANNEL,

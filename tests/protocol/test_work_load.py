@@ -8,8 +8,8 @@ from cluster.core.jobs.leader.worker_table import QUERIES_BUSY_MAX
 from cluster.wire.jobs import Query, Refusal, RefusalReason
 from cluster.wire.load import REFUSAL_WINDOW_S, Load
 from cluster.wire.messages import Refused
-from tests.support.express_scene import ExpressScene
-from tests.support.work import GATEWAY_CHANNEL, job, submit
+from tests.support.core.express_scene import ExpressScene
+from tests.support.core.work import GATEWAY_CHANNEL, job, submit
 
 
 def submit_query(name):

@@ -20,8 +20,8 @@ from cluster.wire.dialogues import DialogueState, SlotUse
 from cluster.wire.jobs import HostFault, RefusalReason, Verdict, build_host_fault
 from cluster.wire.messages import Assign, Progress
 from cluster.wire.queries import Query
-from tests.support.express_scene import ExpressScene
-from tests.support.work import (
+from tests.support.core.express_scene import ExpressScene
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY_CHANNEL,

@@ -11,7 +11,7 @@ from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.ids import Epoch, NodeId, Role
 from cluster.wire.jobs import JobResult, Verdict
 from cluster.wire.messages import DispatchKey, Finished, LossCounted, Placed, Result, Submit, WorkerBoot
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     GATEWAY_CHANNEL,
@@ -25,7 +25,7 @@ from tests.support.work import (
     welcome_gateway,
     welcome_worker,
 )
-from tests.support.world import World
+from tests.support.core.world import World
 
 NEXT = Epoch(2)
 LATER = NodeId(6)

@@ -27,7 +27,7 @@ from cluster.wire.messages import (
     Submit,
 )
 from cluster.wire.runtimes import Library, Offer
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,

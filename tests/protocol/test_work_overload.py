@@ -6,8 +6,8 @@ import pytest
 
 from cluster.core.jobs.leader.retry_throttle import QUIET_S, TRIAL_INTERVAL_S
 from cluster.wire.jobs import HostFault, Refusal, RefusalReason, Verdict, build_host_fault
-from tests.support.degraded_workers import DegradedWorkers
-from tests.support.work import LEADER
+from tests.support.core.degraded_workers import DegradedWorkers
+from tests.support.core.work import LEADER
 
 STARVED = build_host_fault(HostFault.STARVED, "the worker was starved")
 

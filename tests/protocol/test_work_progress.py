@@ -27,7 +27,7 @@ from cluster.wire.messages import (
     Submit,
     Withdraw,
 )
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,
@@ -44,8 +44,8 @@ from tests.support.work import (
     welcome_worker,
     without_logs,
 )
-from tests.support.work_world import WorkWorld
-from tests.support.world import World
+from tests.support.core.work_world import WorkWorld
+from tests.support.core.world import World
 
 SETTINGS = WorkSettings()
 PIECES = (Piece(0, Stream.STDOUT, 0, b"so far"),)

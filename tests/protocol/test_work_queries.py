@@ -14,7 +14,7 @@ from cluster.wire.features import list_needs
 from cluster.wire.jobs import Job, RefusalReason
 from cluster.wire.messages import Assign, DispatchKey, Refused, Returned, Submit
 from cluster.wire.queries import Query
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY,

@@ -25,7 +25,7 @@ from cluster.wire.messages import (
     Withdraw,
 )
 from cluster.wire.queries import Query
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     GATEWAY_CHANNEL,

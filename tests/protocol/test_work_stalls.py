@@ -7,7 +7,7 @@ from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.core.jobs.leader.scheduler import Scheduler
 from cluster.wire.jobs import HostFault, build_host_fault
 from cluster.wire.messages import DispatchKey, Finished, Pong, Refused, Release, Submit
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     GATEWAY_CHANNEL,

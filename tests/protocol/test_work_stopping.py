@@ -7,7 +7,7 @@ import pytest
 from cluster.core import events as ev
 from cluster.ids import NodeId
 from cluster.wire.jobs import JobResult, Verdict
-from tests.support.world import World
+from tests.support.core.world import World
 
 HANDOVER_S = 0.3
 

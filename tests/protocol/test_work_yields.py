@@ -15,8 +15,8 @@ from cluster.core.jobs.worker.executor import Executor
 from cluster.ids import Role
 from cluster.wire.jobs import Verdict
 from cluster.wire.messages import Assign, DispatchKey, Finished, Resume, RunClassified
-from tests.support.express_scene import ExpressScene
-from tests.support.work import (
+from tests.support.core.express_scene import ExpressScene
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     GATEWAY_CHANNEL,

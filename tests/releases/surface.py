@@ -46,7 +46,7 @@ def list_routes():
         exercises = importlib.import_module(".".join(file.relative_to(TREE).with_suffix("").parts))
         parts = [exercises.describe_api(settings)]
     else:
-        parts = importlib.import_module("tests.support.fake_gateway").Gateway().resource.site.routes()
+        parts = importlib.import_module("tests.support.gateway.fake_gateway").Gateway().resource.site.routes()
     document = json.loads(module.document(limits.Limits(), settings, parts))
     for path, item in document["paths"].items():
         for method in METHODS.intersection(item):

@@ -13,12 +13,12 @@ from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.scoring.published.version import decode_version, encode_version
 from cluster.version import LEVEL
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
-from tests.support import postgres
-from tests.support.exam_world import PARTS, build_exam, locate
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import GradebookWorld
-from tests.support.postgres_store import gateway_fixture, lanes_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.releases import LAST, RELEASES, TOO_OLD, source_of
+from tests.support.store import postgres
+from tests.support.store.postgres_store import gateway_fixture, lanes_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exam_world import PARTS, build_exam, locate
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import GradebookWorld
 
 pytestmark = pytest.mark.exhaustive
 

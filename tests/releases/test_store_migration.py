@@ -10,9 +10,9 @@ from cluster.gateway.store import postgres_schema
 from cluster.migrations.store import steps
 from cluster.teaching.exercise_server.store import drafts, exercises
 from tests.releases.stores.databases import HERE, database_fixture, start_process  # noqa: F401 (a fixture)
-from tests.support import postgres
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.releases import LAST, ROOT
+from tests.support.store import postgres
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 pytestmark = pytest.mark.exhaustive
 

@@ -52,10 +52,10 @@ from tests.releases.stores.record import (
     WITHOUT_COURSES,
     configure_store,
 )
-from tests.support import postgres
-from tests.support.lti_platform import LearningPlatform
-from tests.support.prepared import java_settings
+from tests.support.engine.prepared import java_settings
 from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, source_of
+from tests.support.store import postgres
+from tests.support.teaching.lti_platform import LearningPlatform
 
 DECODERS = {
     "0.4.0": "cluster.grading.published.version",

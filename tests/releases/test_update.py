@@ -18,10 +18,10 @@ from cluster.version import __version__
 from tests.integration.live import Live, eventually
 from tests.releases.classroom import Classroom, run_last_release, write_files
 from tests.releases.differential.courses import build_course
-from tests.support import postgres
-from tests.support.jars import make_jar
-from tests.support.prepared import cache_settings, java_settings
+from tests.support.engine.prepared import cache_settings, java_settings
+from tests.support.projects.jars import make_jar
 from tests.support.releases import LAST, locate_jdk_cache, runs_release
+from tests.support.store import postgres
 
 pytestmark = [pytest.mark.lengthy]
 

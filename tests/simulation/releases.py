@@ -18,7 +18,7 @@ from cluster.wire.jobs import Features, Program
 from cluster.wire.messages import Assign, Frame, Hello, Submit, Welcome
 from tests.simulation.chance import Chance
 from tests.simulation.schedule import Schedule
-from tests.support.work import LAST_FEATURES
+from tests.support.core.work import LAST_FEATURES
 
 SHARE = 0.15
 

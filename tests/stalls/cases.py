@@ -24,7 +24,7 @@ import attrs
 from cluster.limits import MIB
 from cluster.teaching.api.authoring import Folder
 from cluster.teaching.scoring.published.kept_files import keep_folder
-from tests.support.exercise_world import build_version, describe_publication
+from tests.support.teaching.exercise_world import build_version, describe_publication
 
 JOBE = "/jobe/index.php/restapi"
 BODY = 16 * MIB - 64 * 1024

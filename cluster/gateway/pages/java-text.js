@@ -1,5 +1,5 @@
 // Facts about Java source that the page needs without a compiler. They hold for unfinished code too.
-// The rules are those of cluster/source; tests/support/java_cases.py checks both.
+// The rules are those of cluster/source; tests/support/programs/java_cases.py checks both.
 
 const NAME = "[\\p{L}_$][\\p{L}\\p{M}\\p{N}_$]*";
 const LITERALS =

@@ -1,5 +1,5 @@
 // The rules that give each path of a project a purpose, as in cluster/projects/layout.py and model.py.
-// tests/support/project_layouts.json keeps both in agreement.
+// tests/support/projects/project_layouts.json keeps both in agreement.
 
 export const PLAIN = "plain folder";
 

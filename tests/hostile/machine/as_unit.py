@@ -14,7 +14,7 @@ import click
 import msgspec
 
 from cluster.wire.jobs import Verdict
-from tests.support.java_driver import SequentialRunner, main_class, program
+from tests.support.engine.java_driver import SequentialRunner, main_class, program
 
 TEMPLATE = Path("roles/javacluster/templates/javacluster.service.j2")
 WANTED = ("namespaces", "seccomp", "cgroup2")

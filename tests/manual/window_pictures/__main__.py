@@ -24,7 +24,7 @@ from cluster import client
 from cluster.java.jdk.find import find
 from cluster.java.windows.png import PIXEL_BYTES
 from tests.manual.window_pictures import xvfb
-from tests.support.bitmaps import Bitmap, decode_png, encode_png
+from tests.support.windows.bitmaps import Bitmap, decode_png, encode_png
 
 LEVELS_MAX = 16
 """Difference in a colour channel up to which two pixels count as equal."""

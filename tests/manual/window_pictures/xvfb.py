@@ -12,7 +12,7 @@ from pathlib import Path
 from cluster.java.jdk.compilation import QUICK
 from cluster.java.jdk.find import Jdk
 from cluster.wire.windows import SCREEN_HEIGHT, SCREEN_WIDTH
-from tests.support.bitmaps import Bitmap
+from tests.support.windows.bitmaps import Bitmap
 
 _CAPTURE = Path(__file__).with_name("Capture.java")
 _FONTS = Path(__file__).with_name("fonts.conf")

@@ -2,7 +2,7 @@
 
 import attrs
 
-from tests.support.jars import make_jar
+from tests.support.projects.jars import make_jar
 
 JUNIT5 = "import org.junit.jupiter.api.*;\nimport static org.junit.jupiter.api.Assertions.*;\n"
 JAR = {"lib/tables.jar": make_jar({"tables/primes.txt": "2 3 5"})}

@@ -10,7 +10,7 @@ from pathlib import Path
 import attrs
 
 from tests.integration.live import Live, eventually
-from tests.support.prepared import java_settings
+from tests.support.engine.prepared import java_settings
 from tests.support.releases import RELEASES, ROOT, locate_jdk_cache, source_of
 
 TODAY = "today"

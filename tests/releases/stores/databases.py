@@ -14,9 +14,9 @@ from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.net.clock import monotonic_seconds
-from tests.support import postgres
-from tests.support.job_store import NO_EXPIRY
 from tests.support.releases import LAST, RELEASES, ROOT, source_of
+from tests.support.store import postgres
+from tests.support.store.job_store import NO_EXPIRY
 
 HERE = ROOT / "tests/releases/stores"
 

@@ -6,7 +6,7 @@ import re
 
 from cluster.api.trace_text import TraceFormatter
 from cluster.wire.traces import ObjectKind, TraceObject
-from tests.support.traces import build_array, build_result, build_step, build_string
+from tests.support.tracing.traces import build_array, build_result, build_step, build_string
 
 
 def squeeze(rows):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.client import ObjectKind, Trace, TraceObject, expand_steps, format_value, list_changes
-from tests.support.traces import build_array, build_node, build_step, build_string
+from tests.support.tracing.traces import build_array, build_node, build_step, build_string
 
 
 def build_map(*entries):

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.archives.member import ArchiveError
 from cluster.archives.tar_file import list_tar
-from tests.support.zips import tar_bytes
+from tests.support.projects.zips import tar_bytes
 
 TWO = tar_bytes({"a": "a", "b": "b"})
 

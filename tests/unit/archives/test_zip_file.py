@@ -12,7 +12,7 @@ import pytest
 from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
 from cluster.archives.zip_file import TooManyMembers, list_zip
 from cluster.limits import MIB
-from tests.support.zips import METHODS, with_content, with_record, zip_bytes
+from tests.support.projects.zips import METHODS, with_content, with_record, zip_bytes
 
 CONTENT = random.Random(1).randbytes(3000) * 5
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.cli import Gateway
-from tests.support.listeners import listening
+from tests.support.clients.cli import Gateway
+from tests.support.network.listeners import listening
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from cluster.cli import ENTRIES, HELP_SECTIONS, main
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.version import PROTOCOL_VERSION, __version__
-from tests.support.cli import invoke
+from tests.support.clients.cli import invoke
 from tests.support.node_config import node_document
 
 

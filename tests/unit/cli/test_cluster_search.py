@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.cli.cluster_search import SEARCHING_COMMANDS
 from cluster.cli.up import _print_next_steps
-from tests.support.command_tree import list_commands, select_with_option
+from tests.support.clients.command_tree import list_commands, select_with_option
 
 STORED = "http://stored.test:8888"
 

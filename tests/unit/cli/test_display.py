@@ -9,7 +9,7 @@ import pytest
 from cluster.api.schemas import CompilationResult, ProgramResult, RunResult
 from cluster.wire.jobs import Verdict
 from cluster.wire.windows import Picture
-from tests.support.cli import Gateway, invoke, set_response
+from tests.support.clients.cli import Gateway, invoke, set_response
 
 SWING = "import javax.swing.*; public class P {}"
 HEADER = bytes(33)

@@ -16,8 +16,8 @@ from cluster.java.sandbox import apparmor
 from cluster.local import diagnosis
 from cluster.local.cluster import Layout
 from cluster.local.processes import Port
-from tests.support.bubblewrap import FORBIDDEN, stand_in
-from tests.support.cli import invoke
+from tests.support.clients.cli import invoke
+from tests.support.engine.bubblewrap import FORBIDDEN, stand_in
 
 
 @pytest.fixture(autouse=True)

@@ -8,9 +8,9 @@ import pytest
 from cluster.cli import drain as command
 from cluster.ids import Status
 from cluster.local.cluster import Layout, LocalCluster
-from tests.support.cli import invoke
-from tests.support.fake_gateway import Gateway, a_view
-from tests.support.operators import URL, connect_commands, set_peer_view, write_key
+from tests.support.clients.cli import invoke
+from tests.support.gateway.fake_gateway import Gateway, a_view
+from tests.support.gateway.operators import URL, connect_commands, set_peer_view, write_key
 
 
 @pytest.fixture

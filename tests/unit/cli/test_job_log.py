@@ -8,9 +8,9 @@ import pytest
 from cluster.config.tokens import Token, digest_of
 from cluster.ids import Role
 from cluster.local.cluster import Layout, LocalCluster
-from tests.support.cli import invoke
-from tests.support.fake_gateway import JOB, Gateway, a_view, returned
-from tests.support.operators import URL, connect_commands, write_key
+from tests.support.clients.cli import invoke
+from tests.support.gateway.fake_gateway import JOB, Gateway, a_view, returned
+from tests.support.gateway.operators import URL, connect_commands, write_key
 
 
 @pytest.fixture

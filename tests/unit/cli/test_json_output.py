@@ -9,9 +9,9 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.local.diagnosis import Finding, Status
-from tests.support.command_tree import list_commands, select_with_option
-from tests.support.grading_files import TEST, made
-from tests.support.grading_gateway import GradingGateway, serving
+from tests.support.clients.command_tree import list_commands, select_with_option
+from tests.support.teaching.grading_files import TEST, made
+from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 
 @click.command()

@@ -7,7 +7,7 @@ from pathlib import Path
 import yaml
 
 from cluster.local.cluster import Layout, LocalCluster
-from tests.support.cli import invoke
+from tests.support.clients.cli import invoke
 
 
 def test_check_config_reports_missing_files(tmp_path: Path) -> None:

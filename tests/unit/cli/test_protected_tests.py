@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.cli import Gateway, invoke, set_response
+from tests.support.clients.cli import Gateway, invoke, set_response
 
 CALC = "public class Calc { CalcTest tests; public static void main(String[] a) {} }"
 PASSED = "1 of 1 test passed\n"

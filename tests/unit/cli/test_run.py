@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from cluster.cli import sources
-from tests.support.cli import Gateway, invoke, set_response
+from tests.support.clients.cli import Gateway, invoke, set_response
 
 
 def _result(

@@ -1,7 +1,7 @@
 """Errors about `assignment.yml` that arise after it was read."""
 
-from tests.support.cli import invoke
-from tests.support.problem_packages import icpc, write
+from tests.support.clients.cli import invoke
+from tests.support.teaching.problem_packages import icpc, write
 
 
 def test_setting_that_does_not_fit_the_assignment_is_reported_with_its_line(tmp_path):

@@ -24,9 +24,9 @@ from cluster.local.cluster import Layout, Life, LocalCluster
 from cluster.local.processes import Process
 from cluster.wire.load import Load
 from cluster.wire.runtimes import MissingFeature
-from tests.support.cli import invoke, set_response
-from tests.support.database_reports import build_reports, change_host
-from tests.support.terminal import Terminal
+from tests.support.clients.cli import invoke, set_response
+from tests.support.clients.terminal import Terminal
+from tests.support.deploy.database_reports import build_reports, change_host
 
 
 def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.cli.help_examples import EXAMPLES
 from cluster.cli.suggestions import NEVER_SUGGESTED, SYNONYMS, Group
-from tests.support.command_tree import list_commands
+from tests.support.clients.command_tree import list_commands
 
 
 def invoke(line):

@@ -8,8 +8,8 @@ import msgspec
 import pytest
 
 from cluster.wire.traces import TraceCut
-from tests.support.cli import Gateway, invoke, set_response
-from tests.support.traces import build_result, build_step
+from tests.support.clients.cli import Gateway, invoke, set_response
+from tests.support.tracing.traces import build_result, build_step
 
 
 def run_traced(gateway, program, monkeypatch, *options, **fields):

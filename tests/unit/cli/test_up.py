@@ -15,7 +15,7 @@ from cluster.java.jdk.find import find
 from cluster.local.cluster import LocalCluster
 from cluster.wire.runtimes import feature_release
 from tests.integration.live import free_base_port
-from tests.support.cli import invoke
+from tests.support.clients.cli import invoke
 
 
 @pytest.fixture

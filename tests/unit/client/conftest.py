@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from tests.support.scripted_gateway import (
+from tests.support.clients.scripted_gateway import (
     Gateway,
 )
 

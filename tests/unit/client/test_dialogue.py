@@ -12,9 +12,9 @@ from cluster.client import Client, NotInteractive, Rejected
 from cluster.client.calls import Calls
 from cluster.client.dialogue_protocol import DialogueProtocol
 from cluster.errors import Unavailable
-from tests.support.listeners import listening
-from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
-from tests.support.terminal import Terminal
+from tests.support.clients.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, events, read_request, response
+from tests.support.clients.terminal import Terminal
+from tests.support.network.listeners import listening
 
 
 @pytest.fixture

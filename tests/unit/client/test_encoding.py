@@ -27,7 +27,7 @@ from cluster.errors import JobError
 from cluster.gateway.parsing.run_request import program_of
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Source
-from tests.support.scripted_gateway import (
+from tests.support.clients.scripted_gateway import (
     ANSWERS,
     PENDING,
     RESULT,

@@ -12,7 +12,7 @@ from cluster.api.schemas import BatchAnswer
 from cluster.client import Client, Rejected
 from cluster.client.calls import Calls, steps_with_jars
 from cluster.errors import JobError
-from tests.support.jars import sha256
+from tests.support.projects.jars import sha256
 
 
 class Recording(Client):

@@ -25,8 +25,7 @@ from cluster.client import (
 )
 from cluster.client.on_twisted import TwistedClient
 from cluster.errors import JobError, RemoteProtocolError
-from tests.support.deferreds import assert_no_result, failure_result_of
-from tests.support.scripted_gateway import (
+from tests.support.clients.scripted_gateway import (
     ANSWERS,
     FINISHED,
     JOB,
@@ -37,6 +36,7 @@ from tests.support.scripted_gateway import (
     Gateway,
     Twisted,
 )
+from tests.support.deferreds import assert_no_result, failure_result_of
 
 
 class Aborted(StringTransport):

@@ -16,8 +16,7 @@ from cluster.client import (
     Verdict,
 )
 from cluster.errors import JobError, RemoteProtocolError, Unavailable
-from tests.support.listeners import listening
-from tests.support.scripted_gateway import (
+from tests.support.clients.scripted_gateway import (
     ANSWERS,
     FINISHED,
     JOB,
@@ -28,6 +27,7 @@ from tests.support.scripted_gateway import (
     Gateway,
     client,
 )
+from tests.support.network.listeners import listening
 
 FAILED = {
     "job": JOB,

@@ -22,9 +22,17 @@ from cluster.client.errors import Unreachable
 from cluster.client.retry import Attempts, Gateways
 from cluster.errors import RemoteProtocolError, Unavailable
 from cluster.teaching.client.exercises import Link, StudentClient
-from tests.support.certificates import write_certificate
-from tests.support.listeners import listening
-from tests.support.raw_http import AT_ONCE, BAD_GATEWAY, FINISHED, RESULT, events, read_request, response
+from tests.support.clients.raw_http import (
+    AT_ONCE,
+    BAD_GATEWAY,
+    FINISHED,
+    RESULT,
+    events,
+    read_request,
+    response,
+)
+from tests.support.network.certificates import write_certificate
+from tests.support.network.listeners import listening
 
 OK = response(200, RESULT)
 NOT_FOUND = response(404, {"detail": "no such job"})

@@ -13,7 +13,7 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from tests.support.certificates import write_certificate
+from tests.support.network.certificates import write_certificate
 
 
 class Proxy(BaseHTTPRequestHandler):

@@ -6,7 +6,7 @@ import json
 import pytest
 import yaml
 
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 from tests.support.repository import ROOT
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]

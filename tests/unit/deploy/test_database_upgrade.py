@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from tests.support.playbooks import NEEDS_ANSIBLE
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE
 from tests.support.repository import ROOT
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from cluster.local import namespaces
-from tests.support.playbooks import NEEDS_ANSIBLE
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE
 from tests.support.repository import ROOT
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]

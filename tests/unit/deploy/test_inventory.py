@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 from tests.support.repository import ROOT
 
 pytestmark = NEEDS_ANSIBLE

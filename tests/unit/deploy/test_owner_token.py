@@ -6,7 +6,7 @@ import pytest
 
 from cluster.config.tokens import ensure_owner_token
 from cluster.local.cluster import Layout, LocalCluster
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
 

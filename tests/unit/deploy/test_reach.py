@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 from tests.support.repository import ROOT
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy, NEEDS_ANSIBLE]

@@ -6,7 +6,7 @@ import runpy
 import pytest
 
 from cluster.version import LEVEL
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 from tests.support.repository import ROOT
 
 read_level = runpy.run_path(str(ROOT / "roles/javacluster/filter_plugins/release_level.py"))["read_level"]

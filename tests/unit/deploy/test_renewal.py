@@ -8,8 +8,8 @@ from cryptography import x509
 
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.net.clock import utc
-from tests.support.old_certificates import age_certificates
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.network.old_certificates import age_certificates
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 
 pytestmark = [pytest.mark.exhaustive, NEEDS_ANSIBLE]
 

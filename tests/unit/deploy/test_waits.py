@@ -10,7 +10,7 @@ from itertools import cycle, repeat
 
 import pytest
 
-from tests.support.playbooks import NEEDS_ANSIBLE, run_playbook
+from tests.support.deploy.playbooks import NEEDS_ANSIBLE, run_playbook
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy, NEEDS_ANSIBLE]
 

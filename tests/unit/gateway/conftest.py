@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 from werkzeug.routing import Rule
 
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 
 @pytest.fixture(scope="package", autouse=True)

@@ -5,7 +5,7 @@ import pytest
 
 from cluster.gateway.capacity import count_cores
 from cluster.gateway.cluster_view import view_of
-from tests.support.world import World
+from tests.support.core.world import World
 
 
 @pytest.mark.exhaustive

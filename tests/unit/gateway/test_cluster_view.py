@@ -18,7 +18,7 @@ from cluster.wire.certificates import Expiry
 from cluster.wire.health import Cause, Condition
 from cluster.wire.messages import FactsDelta
 from cluster.wire.runtimes import Offer
-from tests.support.world import Disk, World
+from tests.support.core.world import Disk, World
 
 
 def test_a_member_is_where_it_is_configured_whatever_its_facts_say() -> None:

@@ -9,8 +9,8 @@ from cluster.gateway.capacity import estimate_dialogue_places
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.core_bridge import CoreBridge, SubmitOptions
 from cluster.ids import Role
-from tests.support.fake_gateway import a_view
-from tests.support.work import program
+from tests.support.core.work import program
+from tests.support.gateway.fake_gateway import a_view
 
 
 def build_view(slots, waiting=0):

@@ -22,8 +22,8 @@ from cluster.wire.jobs import (
     build_host_fault,
     has_deterministic_verdict,
 )
-from tests.support import jobe, judge0, piston, sandboxfusion
-from tests.support.fake_gateway import JOB, Gateway, a_view
+from tests.support.drop_in import jobe, judge0, piston, sandboxfusion
+from tests.support.gateway.fake_gateway import JOB, Gateway, a_view
 
 MESSAGE = "the worker's host is overloaded"
 STARVED = build_host_fault(HostFault.STARVED, MESSAGE)

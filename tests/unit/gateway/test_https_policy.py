@@ -10,7 +10,7 @@ from twisted.protocols.tls import TLSMemoryBIOFactory
 from twisted.test import iosim
 
 from cluster.gateway.https_policy import HOSTS_MAX, KEPT_S, HttpsPolicy
-from tests.support.certificates import write_certificate
+from tests.support.network.certificates import write_certificate
 
 
 def test_a_host_keeps_its_own_context_until_the_authorities_are_read_again():

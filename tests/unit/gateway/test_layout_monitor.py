@@ -12,8 +12,8 @@ from cluster.api.job_store import JobStoreStatus, ReplicationStatus
 from cluster.config.gateway import DatabaseHost, GatewaySettings
 from cluster.errors import RemoteProtocolError
 from cluster.gateway.layout_monitor import NO_REPORT, POLL_S, LayoutMonitor, fetch_report
-from tests.support.database_reports import build_reports
 from tests.support.deferreds import failure_result_of, success_result_of
+from tests.support.deploy.database_reports import build_reports
 
 HOSTS = tuple(DatabaseHost(name=name, host="127.0.0.1") for name in build_reports())
 

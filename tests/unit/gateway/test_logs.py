@@ -17,8 +17,8 @@ from cluster.gateway.logs import PublicLogs
 from cluster.telemetry.logs import LogObserver, NodeLogs
 from cluster.telemetry.refusal_report import RefusalReport
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
-from tests.support.fake_gateway import JOB
-from tests.support.tenant_routes import JUDGE0, SECRET, SOURCE, call, gateway_of_ann  # noqa: F401
+from tests.support.gateway.fake_gateway import JOB
+from tests.support.gateway.tenant_routes import JUDGE0, SECRET, SOURCE, call, gateway_of_ann  # noqa: F401
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from tests.support.deferreds import assert_no_result, failure_result_of
-from tests.support.fake_gateway import Gateway, returned
+from tests.support.gateway.fake_gateway import Gateway, returned
 
 
 def test_lost_line_ends_are_reported_behind_the_error_that_they_cause(gateway: Gateway) -> None:

@@ -30,11 +30,11 @@ from cluster.source import lexer
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from cluster.wire.queries import QueryResult
 from tests.stalls.cases import CASES, CONSTANT, PRINTS, SAME_HANDLER
-from tests.support.fake_gateway import Gateway, a_view
-from tests.support.http_connection import Connection
-from tests.support.job_store import perform
-from tests.support.readers import attach_readers
-from tests.support.web_socket import WebSocketClient, site_of
+from tests.support.gateway.fake_gateway import Gateway, a_view
+from tests.support.gateway.http_connection import Connection
+from tests.support.gateway.web_socket import WebSocketClient, site_of
+from tests.support.store.job_store import perform
+from tests.support.teaching.readers import attach_readers
 
 pytestmark = pytest.mark.exhaustive
 

@@ -7,7 +7,7 @@ from cluster.core.shared.private_text import redact
 from cluster.gateway.problems import Reply
 from cluster.gateway.unavailable_log import SUMMARY_INTERVAL_S, UnavailableLog
 from cluster.wire.jobs import Refusal, RefusalReason
-from tests.support.fake_gateway import returned
+from tests.support.gateway.fake_gateway import returned
 
 
 def refuse_one_program(gateway):

@@ -26,8 +26,8 @@ from cluster.wire.jobs import (
 )
 from cluster.wire.traces import Tracing
 from tests.support.deferreds import assert_no_result, failure_result_of
-from tests.support.judged_runs import HELPER, Judged
-from tests.support.runner_host import Host, entry_of_a
+from tests.support.engine.judged_runs import HELPER, Judged
+from tests.support.engine.runner_host import Host, entry_of_a
 
 JOB = "0" * 32
 TESTS = (Source("ATest.java", "class ATest {}"),)

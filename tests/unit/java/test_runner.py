@@ -38,9 +38,9 @@ from cluster.java.vm.protocol import CRASHED, SUCCEEDED, CompilerResponse
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Job, JobResult, Program, Source, Verdict, has_deterministic_verdict
 from tests.conftest import LoggedFailures
-from tests.support.pool_scene import Scene
-from tests.support.runner_host import Compiled, Host, Performing, entry_of_a, started
-from tests.support.runner_jobs import class_without_entry
+from tests.support.engine.pool_scene import Scene
+from tests.support.engine.runner_host import Compiled, Host, Performing, entry_of_a, started
+from tests.support.engine.runner_jobs import class_without_entry
 
 
 def test_a_node_that_starts_without_threads_is_tried_again_until_a_person_is_needed(

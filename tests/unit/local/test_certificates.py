@@ -14,7 +14,7 @@ from cluster.local.settings import EXPIRED, RENEWED
 from cluster.net.clock import utc
 from cluster.net.tls.identity import load_tls_options
 from tests.support.folders import read_files
-from tests.support.old_certificates import age_certificates
+from tests.support.network.old_certificates import age_certificates
 
 pytestmark = pytest.mark.exhaustive
 

@@ -8,7 +8,7 @@ from cluster.config import config_of
 from cluster.java.jdk import discover, find
 from cluster.local.cluster import Layout, LocalCluster
 from cluster.local.jdks import add_found_jdks, describe_missing_default
-from tests.support.jdks import make_jdk
+from tests.support.engine.jdks import make_jdk
 
 
 @pytest.fixture(autouse=True)

@@ -8,7 +8,7 @@ import pytest
 from cluster.config import GatewaySettings
 from cluster.config.lti import LtiSettings
 from frontend import bundle
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 
 @pytest.fixture(scope="module")

@@ -10,7 +10,7 @@ from cluster.core import effects
 from cluster.core.shared.time_ledger import Loss
 from cluster.node.run_adapters import JavaRunAdapter
 from cluster.wire.jobs import Verdict
-from tests.support.work import job
+from tests.support.core.work import job
 
 
 def test_an_error_at_the_start_of_a_run_is_logged_and_ends_the_job(monkeypatch):

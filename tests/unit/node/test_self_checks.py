@@ -14,7 +14,7 @@ from cluster.net.disk.periodic_check import HUNG_S, INTERVAL_S, RETRY_S
 from cluster.node.self_checks import JdkChanged, SelfChecks
 from cluster.wire.health import Cause
 from cluster.wire.jobs import HostFault, Job, JobResult, Options, Program, Source, Verdict
-from tests.support.jdk_files import create_home, replace_file
+from tests.support.engine.jdk_files import create_home, replace_file
 from tests.support.threads import ManualThreads
 
 

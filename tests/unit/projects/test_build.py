@@ -5,7 +5,7 @@ import pytest
 from cluster.projects.build import lists_module, read_build_file, read_build_files
 from cluster.projects.dependencies import Declarations, DependencyError
 from cluster.projects.resolver import resolve
-from tests.support.build_files import coordinates, pom
+from tests.support.projects.build_files import coordinates, pom
 
 
 def write(folder, files):

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.projects.dependencies import DependencyError, parse_coordinate
-from tests.support.build_files import coordinates, pom, read_pom
+from tests.support.projects.build_files import coordinates, pom, read_pom
 
 
 @pytest.mark.parametrize(

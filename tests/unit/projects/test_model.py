@@ -11,9 +11,11 @@ from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import find_project_folder, read_project
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import UNNAMED
-from tests.support.grading_files import made
+from tests.support.teaching.grading_files import made
 
-LAYOUTS = json.loads((Path(__file__).parents[2] / "support/project_layouts.json").read_text(encoding="utf-8"))
+LAYOUTS = json.loads(
+    (Path(__file__).parents[2] / "support/projects/project_layouts.json").read_text(encoding="utf-8")
+)
 each_layout = pytest.mark.parametrize("row", LAYOUTS, ids=[row["name"] for row in LAYOUTS])
 
 

@@ -20,9 +20,11 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps.build_options import read_builds
 from cluster.teaching.assignments.steps.excluded_tests import select_tests
 from cluster.teaching.scoring.points.rubric import build_items
-from tests.support.grading_files import made
+from tests.support.teaching.grading_files import made
 
-LAYOUTS = json.loads((Path(__file__).parents[2] / "support/project_layouts.json").read_text(encoding="utf-8"))
+LAYOUTS = json.loads(
+    (Path(__file__).parents[2] / "support/projects/project_layouts.json").read_text(encoding="utf-8")
+)
 JDKS = tuple(Runtime("java", version, (), 1) for version in ("17.0.2", "21", "25-ea"))
 RUNTIMES = Runtimes(
     JDKS,

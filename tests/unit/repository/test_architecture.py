@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from cluster.teaching.client.exercises import Link
-from tests.support.listeners import listening
-from tests.support.raw_http import read_request, response
+from tests.support.clients.raw_http import read_request, response
+from tests.support.network.listeners import listening
 
 ROOT = Path(__file__).parents[3]
 

@@ -8,7 +8,7 @@ import pytest
 
 from cluster.ids import NodeId
 from tests.integration.evidence import Claim, contradictions, read_logs
-from tests.support.world import World
+from tests.support.core.world import World
 
 T = "2026-01-01T00:00:00.000Z"
 

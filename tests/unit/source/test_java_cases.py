@@ -1,4 +1,4 @@
-"""The readers in Python find what `tests/support/java_cases.py` says."""
+"""The readers in Python find what `tests/support/programs/java_cases.py` says."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from cluster.source.java_text import expected_path
 from cluster.source.junit_marks import has_test_mark
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.source.lexer import mask_code, strip_code, tokenize
-from tests.support.java_cases import CASES
+from tests.support.programs.java_cases import CASES
 
 pytestmark = pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 

@@ -5,8 +5,8 @@ from cluster.core.health.database import assess_hosts
 from cluster.telemetry.metrics import Metrics
 from cluster.telemetry.readings import database_readings, readings_of
 from cluster.wire.health import Cause
-from tests.support.database_reports import build_reports
-from tests.support.world import World
+from tests.support.core.world import World
+from tests.support.deploy.database_reports import build_reports
 
 
 def test_a_gateway_exposes_the_fault_and_the_lost_capacity_of_a_peer():

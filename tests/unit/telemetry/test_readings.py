@@ -8,7 +8,7 @@ from cluster.ids import NodeId
 from cluster.telemetry.readings import machine_readings, readings_of
 from cluster.wire.load import Load
 from cluster.wire.messages import Probe
-from tests.support.world import World
+from tests.support.core.world import World
 
 
 def test_the_certificate_and_the_sandbox_are_reported_once_known() -> None:

@@ -11,7 +11,7 @@ from cluster.errors import LocalProtocolError, RemoteProtocolError
 from cluster.limits import DATAGRAM_PAYLOAD_MAX
 from cluster.wire import codec
 from cluster.wire import messages as m
-from tests.support.messages import DATAGRAMS, FRAMES
+from tests.support.core.messages import DATAGRAMS, FRAMES
 
 
 @pytest.mark.parametrize("message", DATAGRAMS, ids=lambda message: type(message).__name__)

@@ -11,7 +11,7 @@ from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.frame_queue import CHUNK_BYTES, FrameQueue, list_jobs
 from cluster.wire.framing import FrameDecoder
 from cluster.wire.messages import CancelRun, Feed, Fenced, Hello, Ping, Pong, Welcome
-from tests.support.messages import FRAMES
+from tests.support.core.messages import FRAMES
 
 
 def build_large(job, number=0):

@@ -23,7 +23,7 @@ from cluster.wire.features import (
     check_release,
     level_need,
 )
-from tests.support.messages import DATAGRAMS, FRAMES
+from tests.support.core.messages import DATAGRAMS, FRAMES
 from tests.support.releases import LAST, RELEASES, source_of
 
 RECORDED = json.loads((Path(__file__).parent / "recorded" / f"release-{LAST}.json").read_text())

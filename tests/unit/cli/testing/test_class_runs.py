@@ -10,7 +10,7 @@ from cluster.cli.testing.report import Sources
 from cluster.cli.testing.schedule import Schedule
 from cluster.projects.settings import BuildSettings
 from cluster.wire.jobs import Diagnostic, Verdict
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 SOURCES = {f"{name}.java": f"class {name} {{ @Test void t() {{}} }}" for name in "ABC"}
 LISTED = {"A": 1, "B": 1, "C": 1}

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.cli import invoke
+from tests.support.clients.cli import invoke
 
 TEST = "import org.junit.jupiter.api.*; class CalcTest { @Test void adds() {} }"
 

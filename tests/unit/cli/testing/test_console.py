@@ -6,7 +6,7 @@ from cluster.api.schemas import ProgramResult
 from cluster.cli.testing.console import Console
 from cluster.cli.testing.report import Sources
 from cluster.wire.jobs import Verdict
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 OVERFLOW = "only 5000 tests fit into one result: split the tests over several requests"
 

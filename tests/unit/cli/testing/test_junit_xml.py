@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 import pytest
 
 from cluster.cli.testing.command import encode_report
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 
 @pytest.mark.parametrize(

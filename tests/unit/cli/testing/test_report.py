@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from cluster.cli.testing.report import Sources, describe_failure
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 SOURCES = Sources(
     {"x/A.java": "package x;\nint one();", "y/A.java": "package y;\n  int other();"},

@@ -8,7 +8,7 @@ from cluster.java.unit_tests.results import TESTS_MAX
 from cluster.projects.selection import NameFilter
 from cluster.projects.settings import BuildSettings
 from cluster.source.deselection import list_tagged_tests
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 SOURCES = {
     "CalcTest.java": """package app; class CalcTest {

@@ -7,7 +7,7 @@ from cluster.cli.project_tests import ModuleFiles
 from cluster.cli.testing.suite import Suite
 from cluster.client.errors import Unfinished
 from cluster.wire.jobs import Verdict
-from tests.support.unit_test_results import make_result
+from tests.support.clients.unit_test_results import make_result
 
 
 def test_classes_after_a_deadline_get_another_job_until_one_has_had_its_own(monkeypatch):

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.core.health.database import DISK_FULL_BYTES, assess_hosts, assess_standbys, has_faults
-from tests.support.database_reports import build_reports, change_host, change_patroni
+from tests.support.deploy.database_reports import build_reports, change_host, change_patroni
 
 
 def list_causes(database):

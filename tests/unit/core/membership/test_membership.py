@@ -11,7 +11,7 @@ from cluster.core.effects import Level
 from cluster.core.membership.membership import Membership
 from cluster.ids import Boot, NodeId, Role, Status
 from cluster.wire.messages import NodeMetadata
-from tests.support.gossip_net import GossipNet
+from tests.support.core.gossip_net import GossipNet
 
 
 @pytest.mark.exhaustive

@@ -22,7 +22,7 @@ from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.cluster_view import NodeView
 from cluster.gateway.problems import HttpProblem
 from cluster.ids import Role, Status
-from tests.support.fake_gateway import JAVA, JOB, Gateway, a_view, header, returned
+from tests.support.gateway.fake_gateway import JAVA, JOB, Gateway, a_view, header, returned
 
 ANN, BOB = new_token(), new_token()
 TOKENS = (

@@ -18,8 +18,8 @@ from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway
+from tests.support.gateway.http_connection import Connection
 
 JOBE = "/jobe/index.php/restapi"
 KNOWN = "ann's"

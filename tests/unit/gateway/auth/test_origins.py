@@ -19,8 +19,8 @@ from cluster.config.tokens import Token, digest_of
 from cluster.gateway.auth import origins as module
 from cluster.gateway.routes.app import node_resource
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import Connection, Transport
+from tests.support.gateway.fake_gateway import Gateway, returned
+from tests.support.gateway.http_connection import Connection, Transport
 
 BLOG, EVIL = "https://blog.example", "https://evil.example"
 ALL = CompatSettings(interfaces=("jobe", "piston", "judge0"))

@@ -14,8 +14,8 @@ from cluster.gateway.extension import Extension
 from cluster.gateway.problems import Reply
 from cluster.gateway.routes.route import route, routes_of
 from cluster.gateway.site import gateway_resource
-from tests.support.fake_gateway import AS_OWNER, JOB, OWNER_TOKEN, Gateway, client_of
-from tests.support.tenant_routes import CREDENTIALS, JUDGE0, PROJECT, build_gateway, call
+from tests.support.gateway.fake_gateway import AS_OWNER, JOB, OWNER_TOKEN, Gateway, client_of
+from tests.support.gateway.tenant_routes import CREDENTIALS, JUDGE0, PROJECT, build_gateway, call
 
 FILE = f"/v1/files/{hashlib.sha256(b'data').hexdigest()}"
 

@@ -13,8 +13,8 @@ from twisted.internet.task import Clock
 from cluster.config import GatewaySettings
 from cluster.gateway.auth.proxies import HOPS_MAX, Proxies
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway
+from tests.support.gateway.http_connection import Connection
 
 PROXY = "10.0.0.1"
 TRUSTED = (PROXY, "10.1.0.0/16", "fd00::/8")

@@ -12,8 +12,8 @@ import pytest
 
 from cluster.gateway.auth import audience
 from cluster.teaching.exercise_server.routes.declarations import STUDENT_LINKS, TEACHER_LINKS_ONLY, TEACHERS
-from tests.support.fake_gateway import JOB
-from tests.support.tenant_routes import (
+from tests.support.gateway.fake_gateway import JOB
+from tests.support.gateway.tenant_routes import (
     ASSISTANT,
     COURSE,
     CREDENTIALS,

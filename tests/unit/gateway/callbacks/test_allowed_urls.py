@@ -8,7 +8,7 @@ import pytest
 
 from cluster.config.gateway import ANYBODY
 from cluster.gateway.callbacks.allowed_urls import Policy, UrlRefusal
-from tests.support.callbacks import ALLOWED
+from tests.support.gateway.callbacks import ALLOWED
 
 
 @pytest.mark.parametrize(

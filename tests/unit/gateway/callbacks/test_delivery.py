@@ -20,8 +20,8 @@ from cluster.gateway.callbacks.delivery import CONCURRENCY_MAX, HOLD_MARGIN_S, C
 from cluster.gateway.callbacks.http_client import CallbackResponse
 from cluster.gateway.callbacks.signatures import SIGNATURE
 from cluster.net.disk.atomic_write import read_secret
-from tests.support.callbacks import URL, finish
-from tests.support.fake_gateway import JOB, Gateway, returned
+from tests.support.gateway.callbacks import URL, finish
+from tests.support.gateway.fake_gateway import JOB, Gateway, returned
 
 
 @pytest.fixture

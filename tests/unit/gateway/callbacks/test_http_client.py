@@ -17,8 +17,8 @@ from zope.interface import implementer
 
 from cluster.gateway.callbacks.allowed_urls import Policy
 from cluster.gateway.callbacks.http_client import CallbackResponse, _ResolvingEndpoint, make_sender
-from tests.support.callbacks import ALLOWED, URL
 from tests.support.deferreds import failure_result_of, success_result_of
+from tests.support.gateway.callbacks import ALLOWED, URL
 
 
 @implementer(IHostnameResolver)

@@ -12,8 +12,8 @@ from standardwebhooks import Webhook, WebhookVerificationError
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.net.clock import unix_seconds
-from tests.support.callbacks import URL, finish
-from tests.support.fake_gateway import JOB, Gateway, returned
+from tests.support.gateway.callbacks import URL, finish
+from tests.support.gateway.fake_gateway import JOB, Gateway, returned
 
 
 @pytest.fixture

@@ -20,7 +20,7 @@ from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.limits import HIGHEST, Limits
 from tests.documentation.reference import DOCS
-from tests.support.fake_gateway import Gateway, a_view
+from tests.support.gateway.fake_gateway import Gateway, a_view
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 METHODS = {"GET", "POST", "PUT", "DELETE"}

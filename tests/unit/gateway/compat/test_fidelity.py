@@ -8,8 +8,8 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.wire.jobs import Compilation, JobResult, TestVerdict, UnitTest, Verdict
-from tests.support.drop_in_requests import exchange, fusion, jobe, judge0, piston
-from tests.support.fake_gateway import Gateway, a_view, header
+from tests.support.drop_in.drop_in_requests import exchange, fusion, jobe, judge0, piston
+from tests.support.gateway.fake_gateway import Gateway, a_view, header
 
 
 @pytest.fixture

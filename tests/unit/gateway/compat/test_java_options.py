@@ -9,7 +9,7 @@ from twisted.logger import capturedLogs
 from cluster.gateway.compat.java_options import LOGGED_MAX, IgnoredOptions, read_options
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import Options
-from tests.support.drop_in_jdks import JOBE, SOURCE, a_gateway, send
+from tests.support.drop_in.drop_in_jdks import JOBE, SOURCE, a_gateway, send
 
 
 @pytest.mark.parametrize(

@@ -8,8 +8,8 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
-from tests.support.drop_in_requests import exchange, fusion, judge0, piston
-from tests.support.fake_gateway import Gateway, a_view
+from tests.support.drop_in.drop_in_requests import exchange, fusion, judge0, piston
+from tests.support.gateway.fake_gateway import Gateway, a_view
 
 
 @pytest.fixture

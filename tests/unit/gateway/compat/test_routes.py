@@ -15,8 +15,8 @@ from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.routes.interfaces import mount_routes
 from cluster.limits import HIGHEST, Limits
 from cluster.wire.jobs import Options
-from tests.support.fake_gateway import Gateway, a_view
-from tests.support.judge0 import JSON, TOKEN, body, guarded, post
+from tests.support.drop_in.judge0 import JSON, TOKEN, body, guarded, post
+from tests.support.gateway.fake_gateway import Gateway, a_view
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 JOBE = "/jobe/index.php/restapi"

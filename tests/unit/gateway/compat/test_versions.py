@@ -20,8 +20,8 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.drop_in_jdks import JOBE, JSON, SOURCE, a_gateway, send
-from tests.support.fake_gateway import Gateway, a_view, header
+from tests.support.drop_in.drop_in_jdks import JOBE, JSON, SOURCE, a_gateway, send
+from tests.support.gateway.fake_gateway import Gateway, a_view, header
 
 VERSIONS = ["17.0.15", "21.0.1"]
 

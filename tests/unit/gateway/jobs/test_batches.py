@@ -18,7 +18,7 @@ from cluster.gateway.jobs.batches import JobBatches
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.wire.jobs import JobResult, Program, Refusal, RefusalReason, Source, Verdict
 from tests.support.deferreds import failure_result_of, success_result_of
-from tests.support.fake_gateway import AS_OWNER, Gateway, header, returned
+from tests.support.gateway.fake_gateway import AS_OWNER, Gateway, header, returned
 
 SENT = {"Content-Type": "application/json"}
 ANN = {"Authorization": "Bearer ann"}

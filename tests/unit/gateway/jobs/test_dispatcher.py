@@ -33,9 +33,9 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from tests.support import jobs_scene
-from tests.support.fake_gateway import report_long
-from tests.support.jobs_scene import Scene, result
+from tests.support.gateway import jobs_scene
+from tests.support.gateway.fake_gateway import report_long
+from tests.support.gateway.jobs_scene import Scene, result
 
 
 def send(scene: Scene, java: int = 0) -> StoredJob:

@@ -34,8 +34,8 @@ from cluster.wire.jobs import (
 )
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import assert_no_result, failure_result_of, success_result_of
-from tests.support.fake_gateway import returned
-from tests.support.jobs_scene import Scene, request, result
+from tests.support.gateway.fake_gateway import returned
+from tests.support.gateway.jobs_scene import Scene, request, result
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.gateway.jobs.leader_watch import GRACE_S, POLL_S
-from tests.support.gradebook_world import GradebookWorld
+from tests.support.teaching.gradebook_world import GradebookWorld
 
 
 class WatchedWorld(GradebookWorld):

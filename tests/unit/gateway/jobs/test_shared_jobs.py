@@ -21,11 +21,11 @@ from cluster.gateway.store.retries import RETRY_S
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import JobResult, Refusal, Verdict
-from tests.support import job_store
 from tests.support.deferreds import assert_no_result, success_result_of
-from tests.support.fake_gateway import InlineStore, returned
-from tests.support.job_store import end_one
-from tests.support.jobs_scene import SETTINGS, Scene
+from tests.support.gateway.fake_gateway import InlineStore, returned
+from tests.support.gateway.jobs_scene import SETTINGS, Scene
+from tests.support.store import job_store
+from tests.support.store.job_store import end_one
 
 
 class FakeSharedEngine(SqliteEngine):

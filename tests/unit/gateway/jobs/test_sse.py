@@ -30,9 +30,9 @@ from cluster.wire.jobs import (
     UnitTest,
     Verdict,
 )
-from tests.support.event_streams import Event, events_of, post
-from tests.support.fake_gateway import JOB, Gateway
-from tests.support.http_connection import STALLING, Connection
+from tests.support.gateway.event_streams import Event, events_of, post
+from tests.support.gateway.fake_gateway import JOB, Gateway
+from tests.support.gateway.http_connection import STALLING, Connection
 
 
 def out(offset: int, data: bytes, run: int = 0) -> Piece:

@@ -12,7 +12,7 @@ from cluster.gateway.jobs.state_watcher import BACKUP_OVERDUE, POLL_S, UNUSED_FI
 from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.state_files import BACKUP_RECORD
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import SETTINGS, add, job
+from tests.support.store.job_store import SETTINGS, add, job
 
 HEALTHY = JobStoreStatus(ok=True, error="", shared=True, backlog=0, oldest_s=0)
 

@@ -14,8 +14,8 @@ from cluster.gateway.store.lanes import AsyncStore, Lane
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.telemetry.readings import store_readings
-from tests.support.fake_gateway import InlineStore
-from tests.support.job_store import SETTINGS, add, job
+from tests.support.gateway.fake_gateway import InlineStore
+from tests.support.store.job_store import SETTINGS, add, job
 
 
 @pytest.fixture

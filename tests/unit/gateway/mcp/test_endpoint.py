@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.config import GatewaySettings
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 JSON = {"Content-Type": "application/json"}
 LIST = b'{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}'

@@ -11,7 +11,7 @@ from cluster.gateway.mcp.arguments import RunJava, RunJUnit, read
 from cluster.gateway.mcp.traces import format_trace
 from cluster.wire.jobs import Verdict
 from cluster.wire.traces import TraceCut
-from tests.support.traces import build_result, build_step, build_string
+from tests.support.tracing.traces import build_result, build_step, build_string
 
 PROGRAM = {"source": "class A {}"}
 TESTS = {

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.run_requests import SOURCE, read
+from tests.support.gateway.run_requests import SOURCE, read
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.gateway.problems import HttpProblem
 from cluster.wire.windows import Display
-from tests.support.described_requests import DESCRIBED, SOURCE, parse
+from tests.support.gateway.described_requests import DESCRIBED, SOURCE, parse
 
 HEADLESS = {"properties": {"java.awt.headless": "true"}}
 UNIT_TEST = "import org.junit.jupiter.api.Test; class ATest { @Test void adds() {} }"

@@ -22,7 +22,7 @@ from cluster.gateway.parsing.json_body import (
     split_batch,
 )
 from cluster.limits import MIB
-from tests.support.tenant_routes import ROUTES, call, gateway_of_ann  # noqa: F401 (a fixture)
+from tests.support.gateway.tenant_routes import ROUTES, call, gateway_of_ann  # noqa: F401 (a fixture)
 
 JSON_ROUTES = [route for route, row in ROUTES.items() if isinstance(row.body, dict)]
 MEMORY_MAX = 64 * MIB

@@ -9,7 +9,7 @@ from typing import Literal
 import pytest
 
 from cluster.wire.jobs import Source
-from tests.support.run_requests import SOURCE, read, refused
+from tests.support.gateway.run_requests import SOURCE, read, refused
 
 
 @pytest.mark.parametrize("name", ["Ünï", "名", "\uff21", "\ufb01", "\U0001d400x", "\U00020000", "a-b$_9"])

@@ -18,7 +18,7 @@ from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import FRAME_MAX, HIGHEST, Limits
 from cluster.wire.jobs import Input, Program, Source
-from tests.support.run_requests import CAPS, SOURCE, read, refused
+from tests.support.gateway.run_requests import CAPS, SOURCE, read, refused
 
 
 def test_source_alone_is_a_program_with_the_gateways_limits() -> None:

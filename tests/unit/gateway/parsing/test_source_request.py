@@ -8,7 +8,7 @@ from cluster.wire.jobs import (
     Program,
     Source,
 )
-from tests.support.fake_gateway import JAVA, JOB, Gateway, header
+from tests.support.gateway.fake_gateway import JAVA, JOB, Gateway, header
 
 
 @pytest.mark.parametrize(

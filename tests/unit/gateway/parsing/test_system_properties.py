@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.run_requests import SOURCE, read, refused
+from tests.support.gateway.run_requests import SOURCE, read, refused
 
 
 def test_werror_and_properties_become_options() -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.gateway.problems import HttpProblem
 from cluster.wire.traces import TracedLine, Tracing
-from tests.support.described_requests import DESCRIBED, SOURCE, parse
+from tests.support.gateway.described_requests import DESCRIBED, SOURCE, parse
 
 TESTS = {"files": {"ATest.java": "x"}}
 ONE_TEST = {"test": "ATest.adds"}

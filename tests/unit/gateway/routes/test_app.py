@@ -11,7 +11,7 @@ from cluster.gateway.routes.app import node_resource
 from cluster.ids import Role
 from cluster.wire.health import Cause
 from tests.support.deferreds import success_result_of
-from tests.support.fake_gateway import Gateway, a_view, client_of, header
+from tests.support.gateway.fake_gateway import Gateway, a_view, client_of, header
 
 
 def test_health_and_metrics(gateway: Gateway) -> None:

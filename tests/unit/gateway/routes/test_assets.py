@@ -17,7 +17,7 @@ from cluster.gateway.routes import assets
 from cluster.gateway.routes.assets import Page
 from frontend import bundle
 from tests.support.deferreds import success_result_of
-from tests.support.fake_gateway import Gateway, header
+from tests.support.gateway.fake_gateway import Gateway, header
 
 
 def test_the_front_page_points_to_the_endpoints(gateway: Gateway) -> None:

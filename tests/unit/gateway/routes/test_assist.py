@@ -14,7 +14,7 @@ from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.problems import HttpProblem
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.queries import CompletionCandidate, Cursor, QueryResult, RangeDiagnostic
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 FILES = {"B.java": "\ufeff// 😀\r\nclass B\r{ }\n", "A.java": "class A { }", "data.txt": "x"}
 

@@ -9,7 +9,7 @@ import pytest
 
 from cluster.gateway.routes import cluster_info
 from cluster.ids import State
-from tests.support.fake_gateway import Gateway, a_view, header
+from tests.support.gateway.fake_gateway import Gateway, a_view, header
 
 TEXT_FORM = b"Server 0 - OBSERVER\nServer 1 - FOLLOWER\nServer 3 - LEADER\n"
 

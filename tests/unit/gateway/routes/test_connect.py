@@ -15,9 +15,9 @@ from cluster.gateway.server.websocket import BACKLOG_BYTES, OVERHEAD_BYTES, PING
 from cluster.wire.hints import OTHER_MAIN, SILENT_SOUND, Hint
 from cluster.wire.jobs import Compilation, JobResult, Refusal, RefusalReason, Run, Stream, Verdict
 from cluster.wire.windows import EVENTS_MAX, Patch, ScreenFrame
-from tests.support.connect_world import BOB, CLIENTS, REQUEST, SOURCE, World, ended
-from tests.support.fake_gateway import JOB
-from tests.support.http_connection import STALLING, Connection
+from tests.support.gateway.connect_world import BOB, CLIENTS, REQUEST, SOURCE, World, ended
+from tests.support.gateway.fake_gateway import JOB
+from tests.support.gateway.http_connection import STALLING, Connection
 
 LIVE_WINDOWS = {"request": REQUEST | {"display": "auto"}, "live_windows": True}
 CLOSE = {"kind": "close", "window": 3}

@@ -10,7 +10,7 @@ from twisted.internet.defer import fail
 from cluster.config.tokens import Token, digest_of
 from cluster.errors import StorageError
 from cluster.gateway.auth.operators import CHALLENGE_S, SIGNING_S
-from tests.support.operators import fetch_signed, set_peer_view, sign_request
+from tests.support.gateway.operators import fetch_signed, set_peer_view, sign_request
 
 TARGET = "/v1/nodes/1/drain"
 OPERATOR = {"Authorization": "Operator"}

@@ -12,9 +12,9 @@ from cluster.config import GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.store import uploads
 from cluster.wire.jobs import DataFile, JobResult, Upload, Verdict
-from tests.support.fake_gateway import AS_OWNER, Gateway, header, returned
-from tests.support.jars import make_jar
-from tests.support.upload_requests import DATA, PROGRAM, put, send
+from tests.support.gateway.fake_gateway import AS_OWNER, Gateway, header, returned
+from tests.support.gateway.upload_requests import DATA, PROGRAM, put, send
+from tests.support.projects.jars import make_jar
 
 HASH = hashlib.sha256(DATA).hexdigest()
 NOBODY = "0" * 64

@@ -12,9 +12,9 @@ from cluster.wire.codec import decode_frame, encode_frame
 from cluster.wire.features import JARS, list_needs
 from cluster.wire.jobs import Job, Program, Upload
 from cluster.wire.messages import Submit
-from tests.support.fake_gateway import Gateway
-from tests.support.jars import make_jar, sha256
-from tests.support.upload_requests import put, send
+from tests.support.gateway.fake_gateway import Gateway
+from tests.support.gateway.upload_requests import put, send
+from tests.support.projects.jars import make_jar, sha256
 
 FIRST, SECOND = make_jar({"A.class": "a"}), make_jar({"B.class": "b"})
 

@@ -12,9 +12,9 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.core.effects import Respond
 from cluster.wire.jobs import JobResult, JobRetry, Refusal, RefusalReason, TestVerdict, UnitTest, Verdict
-from tests.support.exercise_world import ExerciseWorld
-from tests.support.fake_gateway import AS_OWNER, JOB, Gateway, a_view, returned
-from tests.support.operators import fetch_signed
+from tests.support.gateway.fake_gateway import AS_OWNER, JOB, Gateway, a_view, returned
+from tests.support.gateway.operators import fetch_signed
+from tests.support.teaching.exercise_world import ExerciseWorld
 
 SOURCE = "public class Main { public static void main(String[] a) {} }"
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"

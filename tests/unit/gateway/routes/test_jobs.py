@@ -18,8 +18,8 @@ from cluster.wire.jobs import (
 )
 from tests.conftest import LoggedFailures
 from tests.support.deferreds import assert_no_result, failure_result_of
-from tests.support.fake_gateway import JOB, Gateway, header, returned
-from tests.support.v1_requests import document, post
+from tests.support.gateway.fake_gateway import JOB, Gateway, header, returned
+from tests.support.gateway.v1_requests import document, post
 
 
 def test_a_disconnect_cancels_a_run(gateway: Gateway, logged_failures: LoggedFailures) -> None:

@@ -15,7 +15,7 @@ from cluster.gateway.routes.app import node_resource
 from cluster.gateway.routes.peer_client import PEER_TIMEOUT_S
 from cluster.ids import Role, Status
 from tests.support.deferreds import success_result_of
-from tests.support.fake_gateway import Gateway, a_view, client_of, header
+from tests.support.gateway.fake_gateway import Gateway, a_view, client_of, header
 
 
 @pytest.mark.parametrize(

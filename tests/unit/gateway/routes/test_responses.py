@@ -30,7 +30,7 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from cluster.wire.traces import Trace, TraceEvent, TraceStep
-from tests.support.fake_gateway import JOB, Gateway, a_view, header, returned
+from tests.support.gateway.fake_gateway import JOB, Gateway, a_view, header, returned
 
 
 def printed(stdout: bytes, **changes: object) -> JobResult:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.conftest import LoggedFailures
-from tests.support.fake_gateway import JAVA, Gateway, header
+from tests.support.gateway.fake_gateway import JAVA, Gateway, header
 
 
 @pytest.mark.parametrize("method", ["GET", "HEAD", "PUT", "DELETE", "OPTIONS", "PATCH"])

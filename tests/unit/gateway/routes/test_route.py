@@ -12,7 +12,7 @@ from cluster.gateway.routes.openapi_parts import FLAG
 from cluster.gateway.routes.route import route, routes_of
 from cluster.gateway.server.connection import OTHER
 from cluster.gateway.site import gateway_resource
-from tests.support.fake_gateway import Gateway, client_of
+from tests.support.gateway.fake_gateway import Gateway, client_of
 
 
 class Note(msgspec.Struct):

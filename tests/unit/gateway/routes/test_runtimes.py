@@ -5,8 +5,8 @@ from __future__ import annotations
 from cluster.gateway.cluster_view import NodeView
 from cluster.ids import Role, State, Status
 from cluster.wire.runtimes import Library, MissingFeature, Offer
-from tests.support.fake_gateway import Gateway, a_view
-from tests.support.v1_requests import document
+from tests.support.gateway.fake_gateway import Gateway, a_view
+from tests.support.gateway.v1_requests import document
 
 
 def test_runtimes_are_those_of_living_nodes(gateway: Gateway) -> None:

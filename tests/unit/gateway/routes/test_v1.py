@@ -21,8 +21,8 @@ from cluster.wire.jobs import (
     Source,
     Verdict,
 )
-from tests.support.fake_gateway import AS_OWNER, JAVA, JOB, Gateway, header, returned
-from tests.support.v1_requests import PROGRAM, SENT, document, post
+from tests.support.gateway.fake_gateway import AS_OWNER, JAVA, JOB, Gateway, header, returned
+from tests.support.gateway.v1_requests import PROGRAM, SENT, document, post
 
 PROBLEM = "application/problem+json"
 NOBODY = "f" * 32

@@ -10,8 +10,8 @@ from cluster.api.voters import VotersInfo
 from cluster.config.tokens import Token, digest_of
 from cluster.core.consensus.voter_plan import VoterAction, VoterStep
 from cluster.gateway.routes.app import node_resource
-from tests.support.fake_gateway import a_view
-from tests.support.operators import fetch_signed, set_peer, sign_request
+from tests.support.gateway.fake_gateway import a_view
+from tests.support.gateway.operators import fetch_signed, set_peer, sign_request
 
 TARGET = "/v1/voters?ids=1,2,4"
 OPERATOR = {"Authorization": "Operator"}

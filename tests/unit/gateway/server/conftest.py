@@ -10,8 +10,8 @@ from twisted.internet.task import Clock
 
 from cluster.config import GatewaySettings
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway
+from tests.support.gateway.http_connection import Connection
 
 Connect = Callable[[], Connection]
 

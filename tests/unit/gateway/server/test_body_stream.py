@@ -38,9 +38,9 @@ from cluster.gateway.server.body_stream import (
 from cluster.gateway.server.site import BoundedSite
 from cluster.wire.jobs import Compilation, DataFile, JobResult, Run, TestVerdict, UnitTest, Verdict
 from cluster.wire.windows import Picture
-from tests.support.event_streams import events_of, post
-from tests.support.fake_gateway import JOB, Gateway
-from tests.support.http_connection import Connection, Transport
+from tests.support.gateway.event_streams import events_of, post
+from tests.support.gateway.fake_gateway import JOB, Gateway
+from tests.support.gateway.http_connection import Connection, Transport
 
 HELD = 64 * 1024
 """Bytes that Twisted's transports buffer before they ask for a pause."""

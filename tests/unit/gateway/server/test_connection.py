@@ -21,8 +21,8 @@ from cluster.gateway.server.connection import (
     RECEIVE_S,
 )
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import STALLING, Connection
+from tests.support.gateway.fake_gateway import Gateway, returned
+from tests.support.gateway.http_connection import STALLING, Connection
 
 HEAD = b"POST /compileandrun HTTP/1.1\r\nHost: g\r\nContent-Type: text/x-java-source\r\n"
 

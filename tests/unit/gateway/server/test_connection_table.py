@@ -9,8 +9,8 @@ from twisted.internet.task import Clock
 
 from cluster.gateway.server.connection_table import FLUSH_S, LEAVING_S
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway, returned
+from tests.support.gateway.http_connection import Connection
 
 HEAD = b"POST /compileandrun HTTP/1.1\r\nHost: g\r\nContent-Type: text/x-java-source\r\n"
 

@@ -14,9 +14,9 @@ from cluster.errors import EnvironmentFault
 from cluster.gateway.server.site import BoundedSite
 from cluster.net.clock import unix_seconds
 from cluster.net.tls.https_certificate import HttpsCertificate
-from tests.support.fake_gateway import OWNER_TOKEN, Gateway
-from tests.support.http_connection import Connection, Transport
-from tests.support.https import Authority
+from tests.support.gateway.fake_gateway import OWNER_TOKEN, Gateway
+from tests.support.gateway.http_connection import Connection, Transport
+from tests.support.network.https import Authority
 
 PEM = serialization.Encoding.PEM
 

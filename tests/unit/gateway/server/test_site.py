@@ -17,8 +17,8 @@ from cluster.gateway.auth.tokens import Caller, Header
 from cluster.gateway.logs import FOLLOW_BACKLOG_MAX
 from cluster.gateway.problems import HttpProblem, Reply, problem_reply
 from cluster.gateway.server.site import BoundedSite
-from tests.support.fake_gateway import Gateway, returned
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway, returned
+from tests.support.gateway.http_connection import Connection
 
 HEAD = b"POST /compileandrun HTTP/1.1\r\nHost: g\r\nContent-Type: text/x-java-source\r\n"
 

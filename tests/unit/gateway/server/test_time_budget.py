@@ -12,8 +12,8 @@ from cluster.config import GatewaySettings
 from cluster.gateway.server.connection import INTERIM
 from cluster.gateway.server.site import BoundedSite
 from cluster.gateway.server.time_budget import TURN_S, WINDOW_S, TimeBudget
-from tests.support.fake_gateway import Gateway
-from tests.support.http_connection import Connection
+from tests.support.gateway.fake_gateway import Gateway
+from tests.support.gateway.http_connection import Connection
 
 
 class Busy:

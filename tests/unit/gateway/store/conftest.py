@@ -8,9 +8,9 @@ import pytest
 
 from cluster.gateway.store.sqlite import MemoryEngine
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import SETTINGS
-from tests.support.postgres import needed
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.job_store import SETTINGS
+from tests.support.store.postgres import needed
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 
 @pytest.fixture(params=["sqlite", pytest.param("postgres", marks=[pytest.mark.exhaustive, needed])])

@@ -20,7 +20,16 @@ from cluster.gateway.store.tables import Contents
 from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import exercises
 from cluster.version import LEVEL
-from tests.support.job_store import NO_EXPIRY, add, check_release_0_2_1, claim, end_one, ending, hash_of, job
+from tests.support.store.job_store import (
+    NO_EXPIRY,
+    add,
+    check_release_0_2_1,
+    claim,
+    end_one,
+    ending,
+    hash_of,
+    job,
+)
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from cluster.gateway.store.records import (
     CallbackState,
 )
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import add, claim, end_one, ending, job
+from tests.support.store.job_store import add, claim, end_one, ending, job
 
 
 def test_callback_is_due_after_the_job_and_retried_unless_recorded(

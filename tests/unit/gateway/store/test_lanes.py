@@ -14,9 +14,9 @@ from cluster.gateway.store.postgres_connection import LOCK
 from cluster.gateway.store.postgres_notifications import CHANNEL
 from cluster.gateway.store.sqlite import SqliteEngine, SqliteReader
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import SETTINGS, add, ended, job
-from tests.support.postgres import needed, pooled, pooler_needed
-from tests.support.postgres_store import lanes_fixture  # noqa: F401 (fixture)
+from tests.support.store.job_store import SETTINGS, add, ended, job
+from tests.support.store.postgres import needed, pooled, pooler_needed
+from tests.support.store.postgres_store import lanes_fixture  # noqa: F401 (fixture)
 from tests.support.waiting import eventually
 
 pytestmark = [pytest.mark.exhaustive, needed]

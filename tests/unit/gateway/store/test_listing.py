@@ -10,7 +10,7 @@ import pytest
 from cluster.gateway.store import listing
 from cluster.gateway.store.listing import START, Cursor, JobFilter, Page
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import add, claim, end_one, ending, job
+from tests.support.store.job_store import add, claim, end_one, ending, job
 
 
 @patch.object(listing, "ROWS", 4)

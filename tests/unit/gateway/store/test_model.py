@@ -16,12 +16,12 @@ from cluster.core.shared.quota import admits
 from cluster.gateway.store import postgres_connection
 from cluster.gateway.store.admission import STEP
 from cluster.gateway.store.lanes import Lane
-from tests.support import store_actor
-from tests.support.database_proxy import proxied
-from tests.support.postgres import needed
-from tests.support.postgres_store import lanes_fixture  # noqa: F401 (fixture)
 from tests.support.releases import LAST, RELEASES, source_of
-from tests.support.store_actor import SETTINGS, SHARES, Actor
+from tests.support.store import store_actor
+from tests.support.store.database_proxy import proxied
+from tests.support.store.postgres import needed
+from tests.support.store.postgres_store import lanes_fixture  # noqa: F401 (fixture)
+from tests.support.store.store_actor import SETTINGS, SHARES, Actor
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

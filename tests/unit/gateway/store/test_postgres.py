@@ -25,7 +25,7 @@ from cluster.gateway.store.records import JobRecord, JobSpec, Ownership
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
 from cluster.wire.jobs import UnitTests
-from tests.support.job_store import (
+from tests.support.store.job_store import (
     NO_EXPIRY,
     SETTINGS,
     add,
@@ -37,8 +37,8 @@ from tests.support.job_store import (
     job,
     perform,
 )
-from tests.support.postgres import Server, needed, pooled, pooler_needed, running
-from tests.support.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres import Server, needed, pooled, pooler_needed, running
+from tests.support.store.postgres_store import Open, gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

@@ -15,9 +15,9 @@ from cluster.gateway.store import postgres_backup
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.tables import Contents, list_current_tables
-from tests.support import postgres
-from tests.support.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, job
 from tests.support.releases import ROOT
+from tests.support.store import postgres
+from tests.support.store.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, job
 
 pytestmark = [pytest.mark.exhaustive, postgres.needed, pytest.mark.usefixtures("gateway")]
 

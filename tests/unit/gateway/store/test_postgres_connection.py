@@ -8,15 +8,15 @@ from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection
 from cluster.gateway.store.engine import UNREACHABLE
 from cluster.gateway.store.lanes import Lane
-from tests.support.job_store import add, claim, job, perform
-from tests.support.postgres import needed
-from tests.support.postgres_store import (  # noqa: F401 (fixtures)
+from tests.support.store.job_store import add, claim, job, perform
+from tests.support.store.postgres import needed
+from tests.support.store.postgres_store import (  # noqa: F401 (fixtures)
     Open,
     gateway_fixture,
     lanes_fixture,
     server_fixture,
 )
-from tests.support.replication import DEADLINE_S, Replication, replication_fixture  # noqa: F401 (fixture)
+from tests.support.store.replication import DEADLINE_S, Replication, replication_fixture  # noqa: F401 (fixture)
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

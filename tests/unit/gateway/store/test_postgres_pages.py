@@ -4,8 +4,8 @@ import psycopg
 import pytest
 
 from cluster.config import GatewaySettings
-from tests.support.job_store import add, claim, end_one, ending, job
-from tests.support.postgres import needed
+from tests.support.store.job_store import add, claim, end_one, ending, job
+from tests.support.store.postgres import needed
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

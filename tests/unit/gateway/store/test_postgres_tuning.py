@@ -10,8 +10,8 @@ from cluster.gateway.store.postgres_connection import PostgresConnection
 from cluster.gateway.store.postgres_tuning import list_pending
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds
-from tests.support.job_store import SETTINGS, add, claim, job
-from tests.support.postgres import needed
+from tests.support.store.job_store import SETTINGS, add, claim, job
+from tests.support.store.postgres import needed
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

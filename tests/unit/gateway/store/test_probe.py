@@ -6,7 +6,7 @@ import pytest
 from cluster.api.job_store import ReplicationStatus
 from cluster.gateway.store.probe import read_replication
 from tests.integration.live import eventually
-from tests.support import postgres
+from tests.support.store import postgres
 
 pytestmark = [pytest.mark.exhaustive, postgres.needed]
 

@@ -15,10 +15,10 @@ from cluster.gateway.store.probe import check_writable, read_backlog
 from cluster.gateway.store.records import CallbackState
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from tests.support.exercise_transactions import LIFE_OF_AN_EXERCISE
-from tests.support.job_store import add, add_one, claim, end_one, ending, hash_of, job
-from tests.support.postgres import needed, pooled, pooler_needed
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.job_store import add, add_one, claim, end_one, ending, hash_of, job
+from tests.support.store.postgres import needed, pooled, pooler_needed
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exercise_transactions import LIFE_OF_AN_EXERCISE
 
 EXECUTIONS = 3
 """A session prepares a statement at its first execution, and each error ends the session."""

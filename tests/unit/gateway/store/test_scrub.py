@@ -4,7 +4,7 @@ from contextlib import closing
 
 from cluster.gateway.store.sqlite import SqliteEngine, SqliteReader
 from cluster.gateway.store.store import JobStore
-from tests.support.job_store import SETTINGS, hash_of
+from tests.support.store.job_store import SETTINGS, hash_of
 
 DATA = b"a student's work"
 HOUR_MS = 3_600_000

@@ -31,7 +31,7 @@ from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.version import LEVEL
 from cluster.wire.jobs import JobResult, Options, Program, Run, Source, Verdict
-from tests.support.job_store import (
+from tests.support.store.job_store import (
     NO_EXPIRY,
     SETTINGS,
     add,

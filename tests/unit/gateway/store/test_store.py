@@ -15,7 +15,7 @@ from cluster.gateway.store.records import (
 )
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import Program, Source, UnitTests, Verdict
-from tests.support.job_store import add, add_one, claim, end_one, ended, ending, job, perform
+from tests.support.store.job_store import add, add_one, claim, end_one, ended, ending, job, perform
 
 
 def test_id_with_a_nul_is_not_found(jobs: JobStore) -> None:

@@ -18,9 +18,9 @@ from cluster.gateway.store.sqlite import FILE, SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.net.clock import monotonic_seconds, unix_seconds
 from cluster.net.disk.atomic_write import read_secret
-from tests.support import fake_gateway as fakes
-from tests.support.job_store import add, claim, end_one, ending, hash_of, job
-from tests.support.postgres import needed, running
+from tests.support.gateway import fake_gateway as fakes
+from tests.support.store.job_store import add, claim, end_one, ending, hash_of, job
+from tests.support.store.postgres import needed, running
 
 
 @attrs.frozen

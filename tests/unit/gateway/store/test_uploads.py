@@ -9,7 +9,7 @@ from cluster.gateway.store.records import (
 )
 from cluster.gateway.store.store import JobStore
 from cluster.wire.jobs import Program, Source, Upload
-from tests.support.job_store import SETTINGS, add, claim, end_one, ending, hash_of, job
+from tests.support.store.job_store import SETTINGS, add, claim, end_one, ending, hash_of, job
 
 
 def test_only_uploads_that_no_job_needs_are_deleted(jobs: JobStore) -> None:

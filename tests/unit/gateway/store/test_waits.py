@@ -9,7 +9,7 @@ from cluster.gateway.callbacks.backoff import choose_delay
 from cluster.gateway.callbacks.delivery import describe_wait
 from cluster.gateway.store import uploads
 from cluster.gateway.store.waits import GRACE_S, shorten_waits
-from tests.support.job_store import add, hash_of, job
+from tests.support.store.job_store import add, hash_of, job
 
 LAST_BACKOFF_S = choose_delay(9, None, 0)
 

@@ -10,9 +10,9 @@ import pytest
 from cluster.errors import StorageError
 from cluster.gateway.store import postgres_connection, work_queue
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
-from tests.support.job_store import add, add_one, claim, job
-from tests.support.postgres import needed, pooled, pooler_needed, running
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.job_store import add, add_one, claim, job
+from tests.support.store.postgres import needed, pooled, pooler_needed, running
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

@@ -21,7 +21,7 @@ from cluster.java.vm.process import Jvm, ProcessUsage
 from cluster.java.vm.protocol import CRASHED, SUCCEEDED, CompilerResponse
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB
-from tests.support.compiler_scene import NODE_LIMIT_S, WARMUP_ROUNDS, FakeProcess, Scene, spared
+from tests.support.engine.compiler_scene import NODE_LIMIT_S, WARMUP_ROUNDS, FakeProcess, Scene, spared
 
 
 def test_it_is_ready_after_its_warm_up_and_not_before() -> None:

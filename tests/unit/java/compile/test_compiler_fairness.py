@@ -14,7 +14,7 @@ from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import CompilerResponse
 from cluster.limits import MIB
 from cluster.wire.jobs import DEFAULT_OPTIONS
-from tests.support.compiler_scene import NODE_LIMIT_S, SOURCE, Scene, spared
+from tests.support.engine.compiler_scene import NODE_LIMIT_S, SOURCE, Scene, spared
 
 STEP_S = 0.125
 

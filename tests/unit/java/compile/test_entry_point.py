@@ -23,7 +23,7 @@ from cluster.java.compile.entry_point import Entry, NoEntry, choose
 from cluster.java.execution.support_files import provides
 from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.wire.jobs import DataFile, Options, Source, Support
-from tests.support.plain_javac import compile_each
+from tests.support.engine.plain_javac import compile_each
 
 pytestmark = pytest.mark.exhaustive
 

@@ -5,7 +5,7 @@ import pytest
 from cluster.java.compile.headroom import SPARE_IDLE_S
 from cluster.java.compile.pool_width import SHRINK_AFTER_S, GrowthBudget
 from cluster.java.vm.protocol import SUCCEEDED
-from tests.support.compiler_scene import Scene
+from tests.support.engine.compiler_scene import Scene
 
 STEP_S = 0.25
 

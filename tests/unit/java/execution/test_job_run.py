@@ -21,9 +21,9 @@ from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import HostFault, Input, Job, JobResult, Options, Program, Source, Verdict
-from tests.support.pool_scene import Scene
-from tests.support.runner_host import Compiled, Performing, entry_of_a, started
-from tests.support.runner_jobs import class_without_entry
+from tests.support.engine.pool_scene import Scene
+from tests.support.engine.runner_host import Compiled, Performing, entry_of_a, started
+from tests.support.engine.runner_jobs import class_without_entry
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ from cluster.java.execution.job_run import JobStarved
 from cluster.java.execution.shared_cpus import SharedCpus, open_host_counts
 from cluster.java.vm.starvation import WaitBudget
 from cluster.wire.jobs import HostFault, Job, JobResult, Program, Source, Verdict
-from tests.support.runner_host import Performing
+from tests.support.engine.runner_host import Performing
 
 CPUS = 2
 JOB = Job("0" * 32, 1, Program((Source("", "class A {}"),)), progress=True)

@@ -17,7 +17,7 @@ from cluster.java.execution.run_meter import RunMeter
 from cluster.java.execution.slot_monitor import YIELDED_BYTES_PER_SLOT, SlotMonitor
 from cluster.java.vm.starvation import WaitBudget
 from cluster.limits import MIB, Limits
-from tests.support.starved_host import Host
+from tests.support.engine.starved_host import Host
 
 
 class SteadyJvm:

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.java.jdk import install
-from tests.support.jdks import make_jdk
+from tests.support.engine.jdks import make_jdk
 
 
 @pytest.fixture(autouse=True)

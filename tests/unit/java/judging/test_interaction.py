@@ -25,8 +25,8 @@ from cluster.wire.jobs import (
     TestCase,
     Verdict,
 )
-from tests.support.judged_runs import HELPER, SECRET, Judged
-from tests.support.runner_host import entry_of_a
+from tests.support.engine.judged_runs import HELPER, SECRET, Judged
+from tests.support.engine.runner_host import entry_of_a
 
 
 @pytest.fixture

@@ -27,8 +27,8 @@ from cluster.wire.jobs import (
     Upload,
     Verdict,
 )
-from tests.support.judged_runs import HELPER, SECRET, Judged
-from tests.support.runner_host import entry_of_a
+from tests.support.engine.judged_runs import HELPER, SECRET, Judged
+from tests.support.engine.runner_host import entry_of_a
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from cluster.java.sandbox.bubblewrap import Bubblewrap, examine
 from cluster.java.sandbox.memory_mounts import MEMORY_DIRECTORIES, bound, sized, table
 from cluster.java.sandbox.mounts import mount_arguments
 from cluster.limits import MIB
-from tests.support.bubblewrap import CONTAINED, OLD, stand_in
+from tests.support.engine.bubblewrap import CONTAINED, OLD, stand_in
 
 KIT = Jdk(Path("/opt/jdk"), "17", (Path("/lib/libc.so.6"),))
 

@@ -15,7 +15,7 @@ from twisted.python.failure import Failure
 from cluster.java.sandbox.orphans import end_abandoned, end_holders
 from cluster.java.sandbox.sandbox import INFO
 from cluster.java.vm.process import Jvm
-from tests.support.orphan import OrphanedSandbox
+from tests.support.engine.orphan import OrphanedSandbox
 
 
 @pytest.fixture

@@ -17,10 +17,10 @@ from cluster.java.vm.one_shot import WATCH_S, OneShot
 from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.protocol import FAILED, CompilerResponse
 from cluster.wire.jobs import HostFault, Job, JobResult, Verdict
-from tests.support.checkstyle import STYLE_CAPS, style_job
-from tests.support.fake_jvm import FakeJvm
-from tests.support.one_shot_scene import READY
-from tests.support.runner_host import Compiled, Host
+from tests.support.engine.fake_jvm import FakeJvm
+from tests.support.engine.one_shot_scene import READY
+from tests.support.engine.runner_host import Compiled, Host
+from tests.support.projects.checkstyle import STYLE_CAPS, style_job
 
 PROGRAM = style_job({}, "rules", {"A.java": "class A { }"})
 COLD = JobResult(Verdict.OK, "from a new JVM")

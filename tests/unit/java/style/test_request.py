@@ -18,7 +18,7 @@ from cluster.wire.jobs import (
     UnitTests,
     Upload,
 )
-from tests.support.checkstyle import style_job
+from tests.support.projects.checkstyle import style_job
 
 SOURCES = {"shop/Cart.java": "class Cart { }"}
 JOB = style_job({}, "rules", SOURCES)

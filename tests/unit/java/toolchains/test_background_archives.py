@@ -7,7 +7,7 @@ from twisted.internet.defer import CancelledError
 from cluster.gateway.sharding.submitter import PREPARATION_S
 from cluster.java.host.startup_steps import next_part
 from cluster.java.toolchains.background_archives import DELAY_S, RETRY_S, TIMEOUT_S, BackgroundArchives
-from tests.support.runner_host import Host
+from tests.support.engine.runner_host import Host
 
 ARCHIVES = ["an archive"]
 

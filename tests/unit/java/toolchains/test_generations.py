@@ -15,9 +15,9 @@ from cluster.java.toolchains.generations import Generations
 from cluster.java.toolchains.renewal import CHECK_S, RETRY_S, SETTLE_S
 from cluster.java.vm.pool import RunnerPool
 from cluster.limits import Limits
-from tests.support.jars import make_jar
-from tests.support.jdk_files import create_home, replace_file
-from tests.support.runner_host import Host
+from tests.support.engine.jdk_files import create_home, replace_file
+from tests.support.engine.runner_host import Host
+from tests.support.projects.jars import make_jar
 
 
 def install(home, version):

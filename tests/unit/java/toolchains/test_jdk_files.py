@@ -5,7 +5,7 @@ import os
 import pytest
 
 from cluster.java.toolchains.jdk_files import JdkFiles
-from tests.support.jdk_files import create_home, find_installed_home, replace_file
+from tests.support.engine.jdk_files import create_home, find_installed_home, replace_file
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.toolchains.registry import AGAIN_S, Toolchains
 from cluster.wire.jobs import Options, Program, UnitTests
 from cluster.wire.runtimes import feature_release
-from tests.support.jdks import make_jdk
+from tests.support.engine.jdks import make_jdk
 
 
 class Fake:

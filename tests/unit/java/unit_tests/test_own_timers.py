@@ -6,7 +6,7 @@ import pytest
 
 from cluster.java.compile.classfile import parse
 from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_timers
-from tests.support.plain_javac import compile_each
+from tests.support.engine.plain_javac import compile_each
 
 TIMED = [
     "System.nanoTime();",

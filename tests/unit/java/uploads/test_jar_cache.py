@@ -16,7 +16,7 @@ from cluster.java.uploads.class_path import ClassPath
 from cluster.java.uploads.jar_cache import JarCache
 from cluster.java.uploads.jar_contents import prepare_jar
 from cluster.wire.jobs import Program, Upload
-from tests.support.jars import make_jar, read_jar
+from tests.support.projects.jars import make_jar, read_jar
 
 JAR = make_jar({"A.class": "a"})
 

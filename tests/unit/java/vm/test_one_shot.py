@@ -20,8 +20,8 @@ from cluster.java.vm.protocol import NONCE_BYTES, REPORTS_HALT, WARM_ORDER, WARM
 from cluster.java.vm.warmup import WarmUp
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Input, Run, Verdict
-from tests.support.fake_jvm import FakeJvm
-from tests.support.one_shot_scene import READY, Scene
+from tests.support.engine.fake_jvm import FakeJvm
+from tests.support.engine.one_shot_scene import READY, Scene
 
 
 class Listener:

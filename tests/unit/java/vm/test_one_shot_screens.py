@@ -14,8 +14,15 @@ from cluster.java.windows.link import ScreenLink
 from cluster.java.windows.messages import REQUEST_PICTURES
 from cluster.wire.jobs import Verdict
 from cluster.wire.windows import Picture
-from tests.support.one_shot_scene import Scene
-from tests.support.screen_messages import IDLE, PATCH, STILL, encode_frame, encode_limit, encode_records
+from tests.support.engine.one_shot_scene import Scene
+from tests.support.windows.screen_messages import (
+    IDLE,
+    PATCH,
+    STILL,
+    encode_frame,
+    encode_limit,
+    encode_records,
+)
 
 PICTURES = (Picture("Zoë", 4, 3, PATCH.png),)
 DUMP = b"Full thread dump \nJNI global refs"

@@ -13,7 +13,7 @@ from cluster.limits import MIB, PIECES_MAX, SEGMENTS_MAX
 from cluster.wire.interleaving import Interleaving, merge_output
 from cluster.wire.jobs import JobResult, Run, Stream, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
-from tests.support.one_shot_scene import Scene
+from tests.support.engine.one_shot_scene import Scene
 
 KEY = DispatchKey("a", 1, 1)
 

@@ -25,7 +25,7 @@ from cluster.java.vm.pool import (
 )
 from cluster.java.vm.protocol import WARM_ORDER, encode_jar_warmup
 from cluster.limits import MIB
-from tests.support.pool_scene import USUAL, Scene
+from tests.support.engine.pool_scene import USUAL, Scene
 
 SMALL = attrs.evolve(USUAL, memory_bytes=64 * MIB)
 ADOPT = 6

@@ -19,7 +19,7 @@ from cluster.java.vm.starvation import (
     measure_wait,
 )
 from cluster.wire.jobs import Verdict
-from tests.support.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
+from tests.support.engine.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
 
 
 @pytest.mark.parametrize(

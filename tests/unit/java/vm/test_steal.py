@@ -25,8 +25,8 @@ from cluster.java.vm.starvation import ThreadTimes, WaitBudget
 from cluster.java.vm.steal import HostTicks, Kernel, StealFilter
 from cluster.limits import Limits
 from cluster.wire.jobs import Input, JobResult, Verdict
-from tests.support.fake_jvm import FakeJvm
-from tests.support.one_shot_scene import READY
+from tests.support.engine.fake_jvm import FakeJvm
+from tests.support.engine.one_shot_scene import READY
 
 STEP_S = 0.01
 TICKS_PER_S = 100

@@ -12,7 +12,7 @@ from cluster.java.vm.process import ProcessUsage
 from cluster.java.vm.thread_dump import DUMP_MAX, STACK_MAX, ThreadDump
 from cluster.limits import MIB
 from cluster.wire.jobs import Verdict
-from tests.support.one_shot_scene import Scene
+from tests.support.engine.one_shot_scene import Scene
 
 DUMP = b"""2026-01-01 00:00:00
 Full thread dump OpenJDK 64-Bit Server VM (17.0.9+9 mixed mode):

@@ -8,7 +8,7 @@ import pytest
 
 from cluster.core.shared.time_ledger import Loss
 from cluster.java.vm.timer_failures import parse_timeout
-from tests.support.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
+from tests.support.engine.starved_host import MAIN_THREAD, STEP_S, TEST_THREAD, Host, Listener
 
 SHORT = "test timed out after 100 milliseconds"
 LONG = "timed out after 1 second"

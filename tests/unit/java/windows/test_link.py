@@ -22,7 +22,7 @@ from cluster.wire.windows import (
     WindowEvent,
     WindowKind,
 )
-from tests.support.screen_messages import (
+from tests.support.windows.screen_messages import (
     IDLE,
     PATCH,
     STILL,

@@ -9,7 +9,7 @@ import pytest
 from cluster.errors import RemoteProtocolError
 from cluster.java.windows.png import DATA_CHUNK_BYTES_MIN, inflate_rows, parse_png
 from cluster.wire.windows import SIDE_MAX
-from tests.support.screen_messages import create_png, encode_chunk, wrap_chunks
+from tests.support.windows.screen_messages import create_png, encode_chunk, wrap_chunks
 
 ROW = b"\0abc"
 DATA = encode_chunk(b"IDAT", zlib.compress(ROW))

@@ -13,7 +13,7 @@ from cluster.java.windows import toolkit
 from cluster.wire.hints import DISPLAY_UNAVAILABLE
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from cluster.wire.windows import Picture
-from tests.support.screen_messages import create_png
+from tests.support.windows.screen_messages import create_png
 
 CLASSES = {"Screen": b"class"}
 PASSED = Run(Verdict.OK, windows=(Picture("", 1, 1, create_png(1, 1, bytes.fromhex("3060c0"))),))

@@ -12,7 +12,7 @@ from cluster.java.windows.toolkit_jars import ToolkitJars
 from cluster.java.windows.usage import DisplayMode, find_usage
 from cluster.wire.jobs import DataFile, Options, Program, Support
 from cluster.wire.windows import Display
-from tests.support.jars import make_jar
+from tests.support.projects.jars import make_jar
 
 pytestmark = pytest.mark.exhaustive
 

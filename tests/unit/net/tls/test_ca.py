@@ -13,7 +13,7 @@ from cluster.errors import ConfigError, EnvironmentFault, RemoteProtocolError
 from cluster.ids import NodeId, Role
 from cluster.net.tls.ca import create_authority, create_key_file, issue
 from cluster.net.tls.identity import Identity, load_keyring, load_tls_options, read_identity, require_identity
-from tests.support.channels import files_of
+from tests.support.core.channels import files_of
 
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
 FILES = ("node.key", "node.pem", "authority.pem")

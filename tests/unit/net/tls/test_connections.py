@@ -42,7 +42,7 @@ from cluster.wire.messages import (
     ResultAck,
     Submit,
 )
-from tests.support.channels import Certificates, Net, Node, Raw
+from tests.support.core.channels import Certificates, Net, Node, Raw
 
 
 @pytest.fixture(scope="module")

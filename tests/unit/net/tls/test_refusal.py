@@ -13,8 +13,8 @@ from cluster.local.diagnosis import Status, check_certificates
 from cluster.net.clock import utc
 from cluster.net.tls.ca import AUTHORITY, AUTHORITY_KEY, NODE, create_authority, issue
 from cluster.net.tls.identity import load_tls_options
-from tests.support.certificates import set_end
-from tests.support.channels import Certificates, Net, Node, files_of
+from tests.support.core.channels import Certificates, Net, Node, files_of
+from tests.support.network.certificates import set_end
 
 
 def issue_pair(directory, changed_node, file, end):

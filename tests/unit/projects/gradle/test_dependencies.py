@@ -5,7 +5,7 @@ import re
 import pytest
 
 from cluster.projects.dependencies import Dependency, DependencyError
-from tests.support.build_files import coordinates, read_gradle
+from tests.support.projects.build_files import coordinates, read_gradle
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 from cluster.projects.dependencies import Dependency, DependencyError
 from cluster.projects.maven.dependencies import write_pom
 from cluster.projects.resolver import resolve
-from tests.support.build_files import coordinates, pom, read_pom
+from tests.support.projects.build_files import coordinates, pom, read_pom
 
 
 def test_properties_are_expanded_in_a_pom_with_bom_and_crlf():

@@ -4,7 +4,7 @@ import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Role
-from tests.support.grading_files import TEST, made
+from tests.support.teaching.grading_files import TEST, made
 
 FILES = {
     "BankTest.java": TEST,

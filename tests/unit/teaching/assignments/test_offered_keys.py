@@ -1,10 +1,10 @@
-"""Each key of assignment.yml that a message offers has a row in tests/support/advice.py."""
+"""Each key of assignment.yml that a message offers has a row in tests/support/teaching/advice.py."""
 
 import re
 
 from cluster.teaching.scoring.model.settings import Settings
-from tests.support.advice import PROBLEMS
 from tests.support.repository import ROOT
+from tests.support.teaching.advice import PROBLEMS
 
 WITHOUT_ROW = {
     "solution": "messages mean the folder of this name",

@@ -14,7 +14,7 @@ from cluster.teaching.authoring.folder_files import (
     write_directory,
 )
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder
-from tests.support.zips import with_record, zip_bytes
+from tests.support.projects.zips import with_record, zip_bytes
 
 FOLDER = Folder("Größe", {".github/a.yml": "\ufeffa\r\n", "src/A.java": "", "out/": ""}, {"a.bin": b"\xff"})
 

@@ -9,9 +9,9 @@ import pytest
 
 from cluster.client import Client
 from cluster.teaching.scoring.feedback import junit_xml
-from tests.support.grading_course import FULL, TESTS
-from tests.support.grading_files import TEST, made, points
-from tests.support.grading_gateway import GradingGateway
+from tests.support.teaching.grading_course import FULL, TESTS
+from tests.support.teaching.grading_files import TEST, made, points
+from tests.support.teaching.grading_gateway import GradingGateway
 
 
 def test_three_lines_grade_a_class(url: str, course: Path) -> None:

@@ -4,9 +4,9 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from tests.support.grading_course import FULL, HALF, STUB, TESTS
-from tests.support.grading_files import made
-from tests.support.grading_reports import rows
+from tests.support.teaching.grading_course import FULL, HALF, STUB, TESTS
+from tests.support.teaching.grading_files import made
+from tests.support.teaching.grading_reports import rows
 
 PAIR = {"1.in": "1", "1.out": "9"}
 PROGRAM = "class Bank { public static void main(String[] args) { %s } }"

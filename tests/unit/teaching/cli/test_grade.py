@@ -12,8 +12,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from tests.support.grading_files import TEST, made
-from tests.support.grading_gateway import GradingGateway, serving
+from tests.support.teaching.grading_files import TEST, made
+from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 ROOT = Path(__file__).parents[3]
 
@@ -101,7 +101,13 @@ def test_it_needs_nothing_that_only_linux_has(url: str, course: Path, system: st
     (course / "command.py").write_text(COMMAND)
     done = subprocess.run(
         [
-            *(sys.executable, "-m", "tests.support.other_systems", system, str(course / "command.py")),
+            *(
+                sys.executable,
+                "-m",
+                "tests.support.clients.other_systems",
+                system,
+                str(course / "command.py"),
+            ),
             *("--gateway", url, str(course / "bank"), str(course / "class")),
         ],
         cwd=ROOT,

@@ -8,7 +8,7 @@ from cluster.errors import StorageError
 from cluster.gateway.auth.early_check import EarlyCheck
 from cluster.teaching.api.drafts import DRAFT
 from tests.support.deferreds import assert_no_result
-from tests.support.exercise_world import ExerciseWorld
+from tests.support.teaching.exercise_world import ExerciseWorld
 
 BODY = {"draft": {"revision": "a", "files": {"Main.java": ""}}}
 

@@ -12,10 +12,10 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from tests.support.exam_world import build_exam, locate, mark, release
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_model import PART_POINTS, Attempt, Exam, Student, count_passed
-from tests.support.gradebook_world import GradebookWorld
+from tests.support.teaching.exam_world import build_exam, locate, mark, release
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_model import PART_POINTS, Attempt, Exam, Student, count_passed
+from tests.support.teaching.gradebook_world import GradebookWorld
 
 STEPS = 20
 EXTENSION_S = 3600

@@ -1,3 +1,3 @@
-from tests.support.grading_fixtures import command, course, gateway, grade, read, url
+from tests.support.teaching.grading_fixtures import command, course, gateway, grade, read, url
 
 __all__ = ["command", "course", "gateway", "grade", "read", "url"]

@@ -9,9 +9,9 @@ import attrs
 
 from cluster.teaching.scoring.feedback import feedback, feedback_html, junit_xml
 from cluster.teaching.scoring.points.grades import Test
-from tests.support.grading_course import HALF, TESTS
-from tests.support.grading_files import made
-from tests.support.grading_reports import ANN, grade
+from tests.support.teaching.grading_course import HALF, TESTS
+from tests.support.teaching.grading_files import made
+from tests.support.teaching.grading_reports import ANN, grade
 
 
 def test_only_the_teacher_sees_why_a_hidden_test_failed(command, tmp_path):

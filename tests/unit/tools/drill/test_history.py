@@ -9,8 +9,8 @@ import pytest
 from cluster.core.effects import Log
 from cluster.tools.drill import history
 from cluster.tools.drill.audit import Outage
+from tests.support.core.express_scene import ExpressScene
 from tests.support.drill import judged
-from tests.support.express_scene import ExpressScene
 
 
 @pytest.mark.parametrize(("verdict", "reruns"), [("missing_uploads", 0), ("internal_error", 0), ("ok", 1)])

@@ -11,7 +11,7 @@ from cluster.core.jobs.gateway.requests import ClientRequests
 from cluster.ids import Epoch
 from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from cluster.wire.messages import LossCounted, Refused, Result, Submit
-from tests.support.work import EPOCH, GATEWAY, LEADER, build_result, frames, list_responses, request
+from tests.support.core.work import EPOCH, GATEWAY, LEADER, build_result, frames, list_responses, request
 
 
 def make(**settings: Any) -> ClientRequests:

@@ -35,7 +35,7 @@ from cluster.wire.messages import (
     Submit,
     Withdraw,
 )
-from tests.support.work import (
+from tests.support.core.work import (
     EPOCH,
     GATEWAY,
     GATEWAY_CHANNEL,

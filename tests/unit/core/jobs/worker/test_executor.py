@@ -16,7 +16,7 @@ from cluster.wire.codec import encode_frame
 from cluster.wire.framing import FIRST_FRAME_MAX
 from cluster.wire.jobs import Input, JobResult, Program, Run, Verdict
 from cluster.wire.messages import Assign, CancelRun, DispatchKey, Finished, Release, Returned, Slots
-from tests.support.work import (
+from tests.support.core.work import (
     BOOT,
     EPOCH,
     LEADER,

@@ -8,7 +8,7 @@ import attrs
 import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
-from tests.support.fake_gateway import Gateway, a_view
+from tests.support.gateway.fake_gateway import Gateway, a_view
 
 
 @pytest.fixture

@@ -14,8 +14,8 @@ from cluster.gateway.compat.jobe.translate import MISSING
 from cluster.wire.jobs import (
     DataFile,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.jobe import FILE, JSON, OWN, program, put, refusal, spec
+from tests.support.drop_in.jobe import FILE, JSON, OWN, program, put, refusal, spec
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_it_is_off_unless_it_is_switched_on() -> None:

@@ -24,8 +24,8 @@ from cluster.wire.jobs import (
     Support,
     Verdict,
 )
-from tests.support.fake_gateway import JOB, Gateway
-from tests.support.jobe import FILE, JSON, OWN, SOURCE, program, put, refusal, spec
+from tests.support.drop_in.jobe import FILE, JSON, OWN, SOURCE, program, put, refusal, spec
+from tests.support.gateway.fake_gateway import JOB, Gateway
 
 
 def result(gateway: Gateway, outcome: JobResult | Refusal) -> dict[str, Any]:

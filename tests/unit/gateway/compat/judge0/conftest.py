@@ -6,8 +6,8 @@ import attrs
 import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
-from tests.support.fake_gateway import Gateway, a_view
-from tests.support.judge0 import HOST
+from tests.support.drop_in.judge0 import HOST
+from tests.support.gateway.fake_gateway import Gateway, a_view
 
 
 @pytest.fixture

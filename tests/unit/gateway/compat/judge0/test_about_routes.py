@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import JOBE, guarded
+from tests.support.drop_in.judge0 import JOBE, guarded
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_it_reports_about_itself(gateway: Gateway) -> None:

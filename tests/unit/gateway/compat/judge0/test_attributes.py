@@ -23,8 +23,8 @@ from cluster.wire.jobs import (
     Support,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import SOURCE, body, create, post, told
+from tests.support.drop_in.judge0 import SOURCE, body, create, post, told
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def wrong(gateway: Gateway, **changes: Any) -> dict[str, list[str]]:

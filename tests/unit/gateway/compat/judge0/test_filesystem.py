@@ -17,8 +17,8 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import body, document_of, post, told
+from tests.support.drop_in.judge0 import body, document_of, post, told
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def unzipped(text: str) -> dict[str, bytes]:

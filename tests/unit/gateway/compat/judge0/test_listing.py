@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import JSON, body, guarded, post
+from tests.support.drop_in.judge0 import JSON, body, guarded, post
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_a_tenant_lists_its_own_submissions() -> None:

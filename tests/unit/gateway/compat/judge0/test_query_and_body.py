@@ -17,8 +17,8 @@ from cluster.wire.jobs import (
     Source,
     Verdict,
 )
-from tests.support.fake_gateway import JOB, Gateway
-from tests.support.judge0 import body, post
+from tests.support.drop_in.judge0 import body, post
+from tests.support.gateway.fake_gateway import JOB, Gateway
 
 FORM = "application/x-www-form-urlencoded"
 PARTS = (

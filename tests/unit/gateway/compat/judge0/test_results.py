@@ -16,8 +16,8 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import TOKEN, body, create, document_of, post, told
+from tests.support.drop_in.judge0 import TOKEN, body, create, document_of, post, told
+from tests.support.gateway.fake_gateway import Gateway
 
 
 @pytest.mark.parametrize(("cpu_s", "status"), [(1.4, 3), (1.6, 5)])

@@ -21,8 +21,8 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.fake_gateway import JOB, Gateway
-from tests.support.judge0 import HOST, JSON, SOURCE, TOKEN, body, create, guarded, post
+from tests.support.drop_in.judge0 import HOST, JSON, SOURCE, TOKEN, body, create, guarded, post
+from tests.support.gateway.fake_gateway import JOB, Gateway
 
 NOBODY = "00000000-0000-4000-8000-000000000000"
 

@@ -13,8 +13,8 @@ import pytest
 from cluster.config import CompatSettings, GatewaySettings
 from cluster.gateway.compat.judge0.scripts import SCRIPT_MAX, Start, Unreadable, read_scripts
 from cluster.gateway.compat.routes import INTERFACES
-from tests.support.drop_in_requests import SOURCE, exchange, judge0
-from tests.support.fake_gateway import Gateway, a_view, header
+from tests.support.drop_in.drop_in_requests import SOURCE, exchange, judge0
+from tests.support.gateway.fake_gateway import Gateway, a_view, header
 
 RUN = b"java Main"
 

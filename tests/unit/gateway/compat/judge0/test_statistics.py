@@ -8,8 +8,8 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.judge0 import document_of
+from tests.support.drop_in.judge0 import document_of
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_it_counts_what_has_ended(gateway: Gateway) -> None:

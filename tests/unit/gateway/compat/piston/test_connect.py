@@ -5,7 +5,7 @@ import pytest
 from cluster.core.dialogue_events import Output, Restarted, Waiting
 from cluster.gateway.routes.socket_session import START_S
 from cluster.wire.jobs import Compilation, JobResult, Stream, Verdict
-from tests.support.connect_world import CLIENTS, INIT, World, ended
+from tests.support.gateway.connect_world import CLIENTS, INIT, World, ended
 
 
 @pytest.fixture(autouse=True)

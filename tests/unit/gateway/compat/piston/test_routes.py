@@ -12,8 +12,8 @@ from cluster.gateway.compat.versions import newest_matching
 from cluster.wire.jobs import (
     Source,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.piston import JSON, SOURCE, body, refusal
+from tests.support.drop_in.piston import JSON, SOURCE, body, refusal
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_it_is_off_unless_it_is_switched_on() -> None:

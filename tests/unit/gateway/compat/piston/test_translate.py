@@ -25,8 +25,8 @@ from cluster.wire.jobs import (
     Support,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.piston import JSON, SOURCE, body, refusal
+from tests.support.drop_in.piston import JSON, SOURCE, body, refusal
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def program(gateway: Gateway, **changes: Any) -> Program:

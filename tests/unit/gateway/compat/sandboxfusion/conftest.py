@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.config import CompatSettings, GatewaySettings
-from tests.support.fake_gateway import Gateway
+from tests.support.gateway.fake_gateway import Gateway
 
 
 @pytest.fixture

@@ -12,8 +12,8 @@ from cluster.wire.jobs import (
     UnitTest,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.sandboxfusion import answer
+from tests.support.drop_in.sandboxfusion import answer
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_unit_tests_are_reported_as_junits_console_does(gateway: Gateway) -> None:

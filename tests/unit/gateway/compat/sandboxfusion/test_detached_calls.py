@@ -21,8 +21,8 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from tests.support.deferreds import failure_result_of
-from tests.support.fake_gateway import Gateway
-from tests.support.sandboxfusion import CODE, GOOD, told
+from tests.support.drop_in.sandboxfusion import CODE, GOOD, told
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_a_client_that_waits_for_a_fixed_time_comes_back_to_its_call(gateway: Gateway) -> None:

@@ -11,7 +11,7 @@ from cluster.wire.jobs import (
     Run,
     Verdict,
 )
-from tests.support.sandboxfusion import send, told
+from tests.support.drop_in.sandboxfusion import send, told
 
 
 def test_fetched_files_have_the_names_of_the_request(gateway):

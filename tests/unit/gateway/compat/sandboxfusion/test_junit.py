@@ -22,8 +22,8 @@ from cluster.wire.jobs import (
     UnverifiedKind,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.sandboxfusion import GOOD, answer, in_base64, program
+from tests.support.drop_in.sandboxfusion import GOOD, answer, in_base64, program
+from tests.support.gateway.fake_gateway import Gateway
 
 
 def test_an_early_exit_keeps_its_status_and_has_a_message(gateway: Gateway) -> None:

@@ -23,8 +23,8 @@ from cluster.wire.jobs import (
     Verdict,
 )
 from tests.support.deferreds import failure_result_of
-from tests.support.fake_gateway import JOB, Gateway, report_long
-from tests.support.sandboxfusion import GOOD, answer, send, told
+from tests.support.drop_in.sandboxfusion import GOOD, answer, send, told
+from tests.support.gateway.fake_gateway import JOB, Gateway, report_long
 
 
 def test_it_responds_to_a_ping(gateway: Gateway) -> None:

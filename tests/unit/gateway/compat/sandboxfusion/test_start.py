@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from cluster.wire.hints import OTHER_MAIN, Hint
 from cluster.wire.jobs import Compilation
-from tests.support.sandboxfusion import GOOD, answer, send
+from tests.support.drop_in.sandboxfusion import GOOD, answer, send
 
 OTHER = (Hint(OTHER_MAIN, "`X.main` started, not `Checks.main`."),)
 

@@ -20,8 +20,8 @@ from cluster.wire.jobs import (
     UnitTests,
     Verdict,
 )
-from tests.support.fake_gateway import Gateway
-from tests.support.sandboxfusion import CODE, GOOD, answer, in_base64, program, send, told
+from tests.support.drop_in.sandboxfusion import CODE, GOOD, answer, in_base64, program, send, told
+from tests.support.gateway.fake_gateway import Gateway
 
 ERROR = Diagnostic("Main.java", 1, 1, "error", "", "no")
 

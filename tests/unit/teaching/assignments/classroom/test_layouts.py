@@ -6,7 +6,7 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.grading_files import TEST, made
+from tests.support.teaching.grading_files import TEST, made
 
 BANK = "public class Bank { }"
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import ConfigError
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     cms,
     result,
 )

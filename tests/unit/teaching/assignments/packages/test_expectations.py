@@ -8,7 +8,7 @@ from cluster.teaching.assignments.packages.expectations import find_differences
 from cluster.teaching.scoring.contest.scoring import judge
 from cluster.teaching.scoring.points.grades import Test
 from cluster.teaching.scoring.points.responses import CaseResult
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     MODERN,
     VERDICTS,
     cases,

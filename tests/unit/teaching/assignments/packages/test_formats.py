@@ -6,7 +6,7 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     MODERN,
     cases,
     cms,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     MODERN,
     cases,
     icpc,

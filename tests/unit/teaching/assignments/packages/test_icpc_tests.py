@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     cases,
     icpc,
     result,

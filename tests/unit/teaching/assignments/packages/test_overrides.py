@@ -16,7 +16,7 @@ from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.responses import CaseResult
 from cluster.teaching.scoring.points.rubric import build_items
 from tests.fuzz.packages import POLYGON
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     MODERN,
     build_tasks,
     cases,

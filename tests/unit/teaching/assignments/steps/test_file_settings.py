@@ -6,7 +6,7 @@ from cluster.teaching.assignments.steps.file_settings import find_file_settings,
 from cluster.teaching.assignments.steps.solution_runs import Unfinished
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import read_settings
-from tests.support.fake_solution import finish, prepare
+from tests.support.teaching.fake_solution import finish, prepare
 
 FILES = {"1.in": "table.txt may.txt", "2.in": "table.txt june.txt", "table.txt": "30"}
 TWELVE_PAIRS = {f"{number}.{end}": str(number) for number in range(1, 13) for end in ("in", "out")}

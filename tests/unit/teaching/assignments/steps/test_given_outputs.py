@@ -7,7 +7,7 @@ import pytest
 from cluster.teaching.assignments.steps.solution_outputs import decode_outputs
 from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.responses import CaseResult, WrittenFile
-from tests.support.fake_solution import finish, prepare
+from tests.support.teaching.fake_solution import finish, prepare
 
 LEGACY = "30 °C".encode("cp1252")
 UTF_8 = "30 °C".encode()

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
-from tests.support.fake_solution import finish, prepare
+from tests.support.teaching.fake_solution import finish, prepare
 
 INPUTS = {"1.in": "a\n", "2.in": "b\n"}
 OUTPUTS = {"1.out": "a\n", "2.out": "b\n"}

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
-from tests.support.fake_solution import finish, prepare
+from tests.support.teaching.fake_solution import finish, prepare
 
 SETTING = "output_file: reports/plan.txt"
 KEPT = {"reports/.gitkeep": ""}

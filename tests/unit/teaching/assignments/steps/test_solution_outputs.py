@@ -8,7 +8,7 @@ import pytest
 from cluster.teaching.assignments.steps import solution_outputs
 from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
 from cluster.teaching.scoring.model.offers import format_setting
-from tests.support.fake_solution import finish, prepare
+from tests.support.teaching.fake_solution import finish, prepare
 
 INPUTS = {"1.in": "1", "2.in": "2"}
 RUNS = count()

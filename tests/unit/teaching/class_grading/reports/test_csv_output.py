@@ -16,7 +16,7 @@ from cluster.teaching.class_grading.reports.results_folder import write_results
 from cluster.teaching.scoring.feedback import feedback
 from cluster.teaching.scoring.model.submission import Student
 from cluster.teaching.scoring.points.grades import Test
-from tests.support.grading_reports import ANN, grade, rows
+from tests.support.teaching.grading_reports import ANN, grade, rows
 
 
 def table(*arguments) -> bytes:

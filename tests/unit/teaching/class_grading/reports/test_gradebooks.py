@@ -11,7 +11,7 @@ from cluster.teaching.class_grading.reports.csv_output import Dialect
 from cluster.teaching.class_grading.reports.results_folder import write_results
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.scoring.model.submission import Student
-from tests.support.grading_reports import ANN, GRADEBOOK, grade, rows
+from tests.support.teaching.grading_reports import ANN, GRADEBOOK, grade, rows
 
 BO = Student("Jürgen Groß", "102", platform="moodle")
 

@@ -14,8 +14,8 @@ from cluster.teaching.class_grading.reports.gradebooks import ImportRecord
 from cluster.teaching.class_grading.reports.results_folder import write_results
 from cluster.teaching.scoring.model.submission import Student
 from cluster.teaching.scoring.points.grades import Test as Result
-from tests.support.class_lists import full_worksheet, moodle, participant
-from tests.support.grading_reports import grade, rows
+from tests.support.teaching.class_lists import full_worksheet, moodle, participant
+from tests.support.teaching.grading_reports import grade, rows
 
 ANN = grade(moodle("Ann Lee", 1), tests=[Result("pays", "pays", "failed", 0, 1, message="can't be <2> & 3")])
 

@@ -19,7 +19,7 @@ from cluster.teaching.scoring.points import grades
 from cluster.teaching.scoring.points.responses import Reason
 from cluster.teaching.scoring.points.rubric import Item, Rubric
 from cluster.teaching.scoring.published.results import describe_grade, may_be_provoked
-from tests.support.grading_reports import rows
+from tests.support.teaching.grading_reports import rows
 
 STYLE = Part("Style", 1.5, 2, "1 violation", findings=(Finding("A.java", 2, "<b>Name</b> it"),))
 RULES = Part("Code rules", -1, 0, "1 forbidden use", ("A remark",))

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.grading_course import FULL, HALF, TESTS
-from tests.support.grading_files import made
-from tests.support.grading_reports import rows
+from tests.support.teaching.grading_course import FULL, HALF, TESTS
+from tests.support.teaching.grading_files import made
+from tests.support.teaching.grading_reports import rows
 
 LISTS = {
     "moodle.csv": (

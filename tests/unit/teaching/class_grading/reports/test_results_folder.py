@@ -8,7 +8,7 @@ from cluster.teaching.class_grading.reports.csv_output import Dialect
 from cluster.teaching.class_grading.reports.results_folder import folder_names, write_results
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.scoring.model.submission import Student
-from tests.support.grading_reports import ANN, GRADEBOOK, grade
+from tests.support.teaching.grading_reports import ANN, GRADEBOOK, grade
 
 
 def test_a_table_of_an_earlier_grading_is_reported(tmp_path: Path) -> None:

@@ -10,8 +10,14 @@ from cluster.teaching.class_grading.reports.results_folder import write_results
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.matching import add_statuses, match_rows
 from cluster.teaching.scoring.model.submission import Student, Submission
-from tests.support.class_lists import UNKNOWN_LANGUAGE, full_worksheet, moodle, participant, worksheet
-from tests.support.grading_reports import GRADEBOOK, grade, rows
+from tests.support.teaching.class_lists import (
+    UNKNOWN_LANGUAGE,
+    full_worksheet,
+    moodle,
+    participant,
+    worksheet,
+)
+from tests.support.teaching.grading_reports import GRADEBOOK, grade, rows
 
 CHINESE = "标识符|全名|小组|成绩|最高成绩|最后修改\uff08成绩\uff09|反馈评语"
 

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.class_grading.students.submissions import find_submissions
-from tests.support.grading_submissions import BANK, folder
+from tests.support.teaching.grading_submissions import BANK, folder
 
 ANN = "Ann Lee_101_assignsubmission_file/Bank.java"
 

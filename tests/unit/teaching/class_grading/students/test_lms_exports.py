@@ -13,8 +13,8 @@ from cluster.teaching.class_grading.students.matching import match_rows
 from cluster.teaching.class_grading.students.submissions import find_submissions, submissions_in
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.submission import Submission
-from tests.support.grading_submissions import BANK, MAIN, folder
-from tests.support.zips import zip_bytes
+from tests.support.projects.zips import zip_bytes
+from tests.support.teaching.grading_submissions import BANK, MAIN, folder
 
 
 def sources_by_student(found: list[Submission]) -> dict[str, list[str]]:

@@ -11,9 +11,16 @@ from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.matching import add_statuses, match_rows
 from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.scoring.model.submission import Student, Submission
-from tests.support.class_lists import HEADER, UNKNOWN_LANGUAGE, full_worksheet, moodle, participant, worksheet
-from tests.support.grading_reports import GRADEBOOK, grade, rows
-from tests.support.grading_submissions import BANK, folder
+from tests.support.teaching.class_lists import (
+    HEADER,
+    UNKNOWN_LANGUAGE,
+    full_worksheet,
+    moodle,
+    participant,
+    worksheet,
+)
+from tests.support.teaching.grading_reports import GRADEBOOK, grade, rows
+from tests.support.teaching.grading_submissions import BANK, folder
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ from cluster.archives.spreadsheet import read_sheets
 from cluster.errors import ConfigError
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import plan_enrolments
-from tests.support.spreadsheets import SAVED, SAVED_STUDENTS, ods, xlsx
+from tests.support.teaching.spreadsheets import SAVED, SAVED_STUDENTS, ods, xlsx
 
 PEOPLE = [["Login", "Name"], ["ida", "Ida Berg"]]
 COVER = [["Export of the autumn term"], ["Made by the registrar"]]

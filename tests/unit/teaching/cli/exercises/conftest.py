@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.teacher_commands import Teacher
+from tests.support.teaching.teacher_commands import Teacher
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import attrs
 import pytest
 
 from cluster.teaching.api.gradebook import Course
-from tests.support.teacher_commands import GATEWAY
+from tests.support.teaching.teacher_commands import GATEWAY
 
 
 def read_rows(name):

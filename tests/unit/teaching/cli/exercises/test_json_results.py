@@ -8,7 +8,7 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.errors import Unavailable
-from tests.support.grading_files import TEST, made
+from tests.support.teaching.grading_files import TEST, made
 
 
 def read(teacher, *arguments, **keywords):

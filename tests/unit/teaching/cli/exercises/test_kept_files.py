@@ -6,7 +6,7 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.cli.exercises.version_options import read_kept_files
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 
 @pytest.mark.parametrize(("options", "status"), [((), 404), (("--keep-files",), 200)])

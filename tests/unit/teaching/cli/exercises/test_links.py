@@ -5,8 +5,8 @@ import io
 
 import pytest
 
-from tests.support.spreadsheets import SAVED, SAVED_STUDENTS
-from tests.support.teacher_commands import Teacher
+from tests.support.teaching.spreadsheets import SAVED, SAVED_STUDENTS
+from tests.support.teaching.teacher_commands import Teacher
 
 NUMBERED = "Number,Name,Email\n1,Ida Berg,ida@x.test\n"
 RENUMBERED = "Number,Name,Email\n1,Ada Aho,ada@x.test\n2,Ida Berg,ida@x.test\n"

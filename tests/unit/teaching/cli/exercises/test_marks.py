@@ -5,7 +5,7 @@ from msgspec.structs import replace
 
 from cluster.teaching.api.exercises import StudentGrade
 from cluster.teaching.cli.exercises.tables import format_points
-from tests.support.exercise_world import describe_publication
+from tests.support.teaching.exercise_world import describe_publication
 
 
 def test_marks_need_a_confirmation_to_be_replaced_and_reach_the_student_with_the_release(teacher):

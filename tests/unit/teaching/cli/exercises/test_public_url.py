@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from cluster.config import GatewaySettings
-from tests.support.teacher_commands import GATEWAY, Teacher
+from tests.support.teaching.teacher_commands import GATEWAY, Teacher
 
 pytestmark = pytest.mark.exhaustive
 

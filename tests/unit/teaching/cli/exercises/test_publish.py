@@ -5,7 +5,7 @@ import pytest
 
 from cluster.teaching.exercise_server.store import courses, exercises
 from cluster.teaching.scoring.published.version import PublicFile
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 
 def publish(teacher, *options, **keywords):

@@ -6,8 +6,8 @@ import pytest
 from cluster.teaching.cli.exercises import regrade as command
 from cluster.teaching.exercise_server.routes.declarations import IN_COURSE
 from cluster.teaching.exercise_server.routes.regrade_routes import RegradeRoutes
-from tests.support.exercise_world import build_version
-from tests.support.teacher_commands import Teacher
+from tests.support.teaching.exercise_world import build_version
+from tests.support.teaching.teacher_commands import Teacher
 
 
 @pytest.fixture

@@ -4,8 +4,8 @@ import pytest
 
 from cluster.errors import JobError
 from cluster.teaching.cli.exercises.submit import _read_files
-from tests.support.grading_submissions import BANK, folder
-from tests.support.zips import tar_bytes, zip_bytes
+from tests.support.projects.zips import tar_bytes, zip_bytes
+from tests.support.teaching.grading_submissions import BANK, folder
 
 FILES = {"bank/pom.xml": "<project/>", "bank/src/main/java/Bank.java": BANK, "bank/target/Bank.class": "x"}
 

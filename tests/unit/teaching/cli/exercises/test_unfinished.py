@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 
 @pytest.fixture(autouse=True)

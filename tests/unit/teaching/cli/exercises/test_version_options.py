@@ -4,7 +4,7 @@ import attrs
 import msgspec
 import pytest
 
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 
 @pytest.fixture

@@ -4,11 +4,11 @@ import pytest
 
 from twisted.internet.defer import succeed
 
-from tests.support.exam_world import PARTS, mark, publish_exam, release
-from tests.support.gradebook_world import GradebookWorld
-from tests.support.lti_platform import RESULT_SCOPE, LearningPlatform
-from tests.support.lti_vendors import Canvas, Moodle, OpenEdx, Sakai
-from tests.support.lti_world import LtiWorld
+from tests.support.teaching.exam_world import PARTS, mark, publish_exam, release
+from tests.support.teaching.gradebook_world import GradebookWorld
+from tests.support.teaching.lti_platform import RESULT_SCOPE, LearningPlatform
+from tests.support.teaching.lti_vendors import Canvas, Moodle, OpenEdx, Sakai
+from tests.support.teaching.lti_world import LtiWorld
 
 
 class World(LtiWorld):

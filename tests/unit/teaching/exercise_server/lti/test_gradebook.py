@@ -8,9 +8,9 @@ from twisted.internet.defer import Deferred, fail, succeed
 
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S, RENEWAL_S
 from cluster.teaching.exercise_server.lti.messages import LEEWAY_S
-from tests.support.lti_platform import RESULT_SCOPE, LearningPlatform
-from tests.support.lti_vendors import Canvas, OpenEdx, Sakai
-from tests.support.lti_world import LtiWorld
+from tests.support.teaching.lti_platform import RESULT_SCOPE, LearningPlatform
+from tests.support.teaching.lti_vendors import Canvas, OpenEdx, Sakai
+from tests.support.teaching.lti_world import LtiWorld
 
 
 def intercept(world, path, respond):

@@ -6,9 +6,9 @@ from twisted.internet.defer import Deferred, fail, succeed
 
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S
 from cluster.teaching.exercise_server.lti.sender import HOLD_S
-from tests.support.exercise_world import describe_publication
-from tests.support.lti_platform import GRADES, SCOPE
-from tests.support.lti_world import LtiWorld
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.lti_platform import GRADES, SCOPE
+from tests.support.teaching.lti_world import LtiWorld
 
 
 @pytest.fixture

@@ -1,8 +1,8 @@
 """Drafts that were not submitted: who sees them, and how a teacher accepts one."""
 
-from tests.support.class_changes import DoubledClass, save_draft
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.class_changes import DoubledClass, save_draft
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (fixture)
 
 
 def locate(credential):

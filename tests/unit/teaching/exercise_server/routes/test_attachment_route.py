@@ -7,7 +7,7 @@ import attrs
 import pytest
 
 from cluster.teaching.exercise_server.routes.student_routes import BYTES_PER_DOWNLOAD
-from tests.support.exercise_world import (
+from tests.support.teaching.exercise_world import (
     PLAN,
     PLAN_ID,
     SECRET,

@@ -23,9 +23,9 @@ from cluster.teaching.authoring.__main__ import _explain
 from cluster.teaching.exercise_server.readers.pool import PROCESSES_MAX, SPARE_S, TASKS_MAX, WALL_S, Readers
 from cluster.teaching.scoring.published.version import encode_version
 from tests.support.deferreds import assert_no_result
-from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
-from tests.support.problem_packages import icpc
-from tests.support.readers import SilentProcess, attach_readers
+from tests.support.teaching.exercise_world import ExerciseWorld, build_version, describe_publication
+from tests.support.teaching.problem_packages import icpc
+from tests.support.teaching.readers import SilentProcess, attach_readers
 
 TESTS = {"1.in": "1", "1.out": "2"}
 SECRET = "a-secret-of-the-gateway"

@@ -4,9 +4,9 @@ import base64
 
 import pytest
 
-from tests.support.exercise_world import ExerciseWorld
-from tests.support.readers import attach_readers
-from tests.support.spreadsheets import SAVED, SAVED_STUDENTS
+from tests.support.teaching.exercise_world import ExerciseWorld
+from tests.support.teaching.readers import attach_readers
+from tests.support.teaching.spreadsheets import SAVED, SAVED_STUDENTS
 
 pytestmark = pytest.mark.exhaustive
 

@@ -10,11 +10,11 @@ from cluster.gateway.store import backup, postgres_backup
 from cluster.gateway.store.schema import TABLES
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from tests.support import postgres
-from tests.support.class_changes import DoubledClass, save_draft
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import GradebookWorld, world_fixture  # noqa: F401 (fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store import postgres
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.class_changes import DoubledClass, save_draft
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import GradebookWorld, world_fixture  # noqa: F401 (fixture)
 
 
 def dump(world):

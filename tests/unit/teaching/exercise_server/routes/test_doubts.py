@@ -13,8 +13,8 @@ from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import Reason
 from cluster.teaching.scoring.published import version as versions
 from cluster.teaching.scoring.published.grader import Grader
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 
 DOUBT = Doubt("t3 expects 4711", (Answer("count it", {"confirmed": ["t3"]}), Answer("correct t3.out")))
 

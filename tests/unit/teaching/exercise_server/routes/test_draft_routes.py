@@ -7,8 +7,8 @@ from cluster.config import GatewaySettings
 from cluster.limits import MIB
 from cluster.teaching.api.drafts import DRAFT
 from cluster.teaching.exercise_server.routes.draft_routes import COUNTED_BYTES
-from tests.support.exercise_world import ExerciseWorld
-from tests.support.lti_world import LtiWorld
+from tests.support.teaching.exercise_world import ExerciseWorld
+from tests.support.teaching.lti_world import LtiWorld
 
 
 @pytest.fixture

@@ -2,9 +2,9 @@
 
 from datetime import datetime
 
-from tests.support.exam_world import locate
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exam_world import locate
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 
 
 def extend(world, *credentials, minutes=5, token="ann", **more):

@@ -9,7 +9,7 @@ from cluster.teaching.exercise_server.store.exercises import OVERHEAD
 from cluster.teaching.exercise_server.store.purge import purge_exercises
 from cluster.teaching.exercise_server.store.quota import Space
 from cluster.teaching.exercise_server.store.transfer import Transfer
-from tests.support.exercise_world import ExerciseWorld, describe_publication
+from tests.support.teaching.exercise_world import ExerciseWorld, describe_publication
 
 DRAFTS = authoring.FOLDER_DRAFTS
 

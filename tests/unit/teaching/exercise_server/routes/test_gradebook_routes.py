@@ -4,9 +4,9 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.teaching.exercise_server.store import standings
-from tests.support.exercise_world import ExerciseWorld
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exercise_world import ExerciseWorld
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 
 
 def list_history(world, credential):

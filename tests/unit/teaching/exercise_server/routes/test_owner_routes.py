@@ -8,8 +8,8 @@ from cluster.teaching.api.authoring import Folder
 from cluster.teaching.exercise_server.routes.owner_routes import TRIAL_S
 from cluster.teaching.exercise_server.store.quota import Space
 from cluster.teaching.scoring.published.kept_files import keep_folder
-from tests.support.exercise_world import FILES, ExerciseWorld, build_version, describe_publication
-from tests.support.readers import attach_readers
+from tests.support.teaching.exercise_world import FILES, ExerciseWorld, build_version, describe_publication
+from tests.support.teaching.readers import attach_readers
 
 SOLUTION = "the solution " * 1000
 

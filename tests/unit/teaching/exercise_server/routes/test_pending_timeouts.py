@@ -5,8 +5,8 @@ import pytest
 from cluster.core.effects import StreamProgress
 from cluster.wire.jobs import TimedOutTest
 from cluster.wire.messages import DispatchKey, Progressed
-from tests.support.exercise_world import ExerciseWorld
-from tests.support.fake_gateway import JOB
+from tests.support.gateway.fake_gateway import JOB
+from tests.support.teaching.exercise_world import ExerciseWorld
 
 ATTEMPT = "/v1/student/attempts/1"
 

@@ -4,8 +4,8 @@ import pytest
 
 from cluster.teaching.exercise_server.service.queue import HOLD_S
 from cluster.wire.jobs import Verdict
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 
 
 @pytest.fixture

@@ -11,7 +11,13 @@ from cluster.gateway.problems import HttpProblem
 from cluster.teaching.exercise_server.routes import student_routes
 from cluster.teaching.exercise_server.service.credentials import Credential
 from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS
-from tests.support.exercise_world import FILES, SECRET, ExerciseWorld, build_version, describe_publication
+from tests.support.teaching.exercise_world import (
+    FILES,
+    SECRET,
+    ExerciseWorld,
+    build_version,
+    describe_publication,
+)
 
 ATTEMPTS = "/v1/student/attempts"
 

@@ -6,7 +6,7 @@ import hashlib
 import pytest
 
 from cluster.config import GatewaySettings
-from tests.support.exercise_world import ExerciseWorld, build_version, describe_publication
+from tests.support.teaching.exercise_world import ExerciseWorld, build_version, describe_publication
 
 
 def test_publishing_again_keeps_the_link_the_rules_and_the_attempts():

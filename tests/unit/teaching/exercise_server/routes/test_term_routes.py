@@ -4,10 +4,10 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
-from tests.support.two_courses import ClassList
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
+from tests.support.teaching.two_courses import ClassList
 
 
 @pytest.fixture

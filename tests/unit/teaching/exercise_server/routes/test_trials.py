@@ -12,9 +12,15 @@ from cluster.teaching.scoring.model.settings import JavaSettings, LimitSettings,
 from cluster.teaching.scoring.published.version import create_version
 from cluster.wire.jobs import Compilation, JobResult, Verdict
 from cluster.wire.queries import QueryResult
-from tests.support.connect_world import ended
-from tests.support.exercise_world import FILES, SECRET, ExerciseWorld, build_version, describe_publication
-from tests.support.web_socket import WebSocketClient, site_of
+from tests.support.gateway.connect_world import ended
+from tests.support.gateway.web_socket import WebSocketClient, site_of
+from tests.support.teaching.exercise_world import (
+    FILES,
+    SECRET,
+    ExerciseWorld,
+    build_version,
+    describe_publication,
+)
 
 RUN, DIAGNOSTICS, COMPLETIONS = (f"/v1/student/{name}" for name in ("run", "diagnostics", "completions"))
 CURSOR = FILES | {"file": "Main.java", "line": 1, "column": 1}

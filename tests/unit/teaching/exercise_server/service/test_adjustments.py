@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 
 
 @pytest.mark.parametrize("is_from_0_5_0", [False, True])

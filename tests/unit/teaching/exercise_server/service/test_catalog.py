@@ -7,7 +7,7 @@ from cluster.errors import ConfigError
 from cluster.teaching.exercise_server.service.catalog import load_version
 from cluster.teaching.scoring.published.codec import VALUES_MAX
 from cluster.teaching.scoring.published.version import encode_version
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 
 @pytest.mark.exhaustive

@@ -5,7 +5,7 @@ from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.teaching.exercise_server.service.credentials import Credential
-from tests.support.gradebook_world import GradebookWorld
+from tests.support.teaching.gradebook_world import GradebookWorld
 
 
 def enrol(world, course, name):

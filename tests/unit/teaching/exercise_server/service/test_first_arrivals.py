@@ -35,8 +35,8 @@ from cluster.teaching.exercise_server.service.first_arrivals import (
     sign_receipt,
 )
 from cluster.teaching.exercise_server.service.submissions import PENDING_MAX
-from tests.support.class_changes import save_draft
-from tests.support.gradebook_world import GradebookWorld
+from tests.support.teaching.class_changes import save_draft
+from tests.support.teaching.gradebook_world import GradebookWorld
 
 WORK = {"files": {"Main.java": "punctual"}}
 OTHER = {"files": {"Main.java": "improved"}}

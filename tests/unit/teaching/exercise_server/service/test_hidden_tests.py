@@ -7,9 +7,9 @@ import pytest
 from cluster.core.effects import Respond, StreamProgress
 from cluster.wire.jobs import Compilation, JobResult, Run, TimedOutTest, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
-from tests.support.exam_world import locate
-from tests.support.exercise_world import FILES, SECRET, ExerciseWorld
-from tests.support.fake_gateway import JOB
+from tests.support.gateway.fake_gateway import JOB
+from tests.support.teaching.exam_world import locate
+from tests.support.teaching.exercise_world import FILES, SECRET, ExerciseWorld
 
 FAILURES = (
     Run(Verdict.WRONG_ANSWER, message="other output"),

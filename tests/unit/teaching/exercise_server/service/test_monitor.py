@@ -9,8 +9,8 @@ from cluster.teaching.api.gradebook import TEACHER_LINKS
 from cluster.teaching.exercise_server.service.monitor import POLL_S
 from cluster.teaching.exercise_server.store.quota import REMEDY
 from cluster.wire.health import Cause
-from tests.support.exercise_world import FILES, ExerciseWorld, describe_publication
-from tests.support.lti_world import LtiWorld
+from tests.support.teaching.exercise_world import FILES, ExerciseWorld, describe_publication
+from tests.support.teaching.lti_world import LtiWorld
 
 
 def fill(world, share):

@@ -5,10 +5,10 @@ import pytest
 
 from cluster.teaching.exercise_server.store import regrades
 from cluster.teaching.exercise_server.store.outdated import HELD
-from tests.support.exam_world import PARTS
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import build_numbered_version, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exam_world import PARTS
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import build_numbered_version, world_fixture  # noqa: F401 (a fixture)
 
 CODE = "v2=3 v3=4 v4=2"
 WAITING = (True, True)

@@ -4,10 +4,10 @@ import json
 
 import pytest
 
-from tests.support.exam_world import PARTS, build_exam, locate, mark, publish_exam, release
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exam_world import PARTS, build_exam, locate, mark, publish_exam, release
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 
 FULL = {"Design": 3, "Comments": 1.5}
 COMMENT = {"file": "Main.java", "line": 1, "text": "Good"}

@@ -4,10 +4,10 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.gateway.store.schema import TABLES
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import DAY, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
-from tests.support.two_courses import ClassList
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import DAY, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
+from tests.support.teaching.two_courses import ClassList
 
 
 def dump(world):

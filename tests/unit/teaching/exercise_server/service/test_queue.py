@@ -25,8 +25,8 @@ from cluster.wire.jobs import (
     Verdict,
     build_host_fault,
 )
-from tests.support.exercise_world import FILES, ExerciseWorld, build_version, describe_publication
-from tests.support.fake_gateway import report_long
+from tests.support.gateway.fake_gateway import report_long
+from tests.support.teaching.exercise_world import FILES, ExerciseWorld, build_version, describe_publication
 
 
 def wait(world, seconds):

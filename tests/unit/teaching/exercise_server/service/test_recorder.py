@@ -12,10 +12,10 @@ from cluster.teaching.api.exercises import AttemptSummary, Rules
 from cluster.teaching.api.gradebook import Score
 from cluster.teaching.exercise_server.lti.sender import BACKOFF_MAX_S, HOLD_S
 from cluster.teaching.scoring.gradebook.grades import compute_grade
-from tests.support.exercise_world import describe_publication
-from tests.support.gradebook_world import GradebookWorld, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
-from tests.support.two_courses import ClassList
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exercise_world import describe_publication
+from tests.support.teaching.gradebook_world import GradebookWorld, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
+from tests.support.teaching.two_courses import ClassList
 
 STEPS = 50
 PEOPLE = [(user, course) for user in ("u1", "u2") for course in ("c1", "c2")]

@@ -4,8 +4,8 @@ import pytest
 
 from cluster.teaching.api.exercises import Score
 from cluster.teaching.scoring.gradebook.grades import compare_grades
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,9 @@ import msgspec
 import pytest
 
 from cluster.teaching.exercise_server.store.attempts import StoredResults
-from tests.support.exam_world import PARTS, locate, mark, publish_exam, release
-from tests.support.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.exam_world import PARTS, locate, mark, publish_exam, release
+from tests.support.teaching.gradebook_world import DAY, world_fixture  # noqa: F401 (a fixture)
 
 
 def add_course(world, name):

@@ -1,9 +1,9 @@
 """A refused student learns whether a new link would help."""
 
 from cluster.teaching.exercise_server.service.sessions import Refusal
-from tests.support.class_changes import DoubledClass
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.class_changes import DoubledClass
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (fixture)
 
 
 def read_refusal(world, path, credential):

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.class_changes import DoubledClass
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (a fixture)
-from tests.support.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
+from tests.support.teaching.class_changes import DoubledClass
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 
 
 def export(world, course):

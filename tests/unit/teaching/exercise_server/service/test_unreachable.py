@@ -4,9 +4,9 @@ import pytest
 
 from twisted.logger import capturedLogs, formatEvent
 
-from tests.support.changing_gateway import world_fixture  # noqa: F401 (fixture)
-from tests.support.lti_world import LtiWorld
-from tests.support.postgres_store import server_fixture  # noqa: F401 (fixture)
+from tests.support.gateway.changing_gateway import world_fixture  # noqa: F401 (fixture)
+from tests.support.store.postgres_store import server_fixture  # noqa: F401 (fixture)
+from tests.support.teaching.lti_world import LtiWorld
 
 pytestmark = pytest.mark.exhaustive
 

@@ -5,8 +5,8 @@ import pytest
 from cluster.errors import StorageError
 from cluster.teaching.exercise_server.store import deletions
 from cluster.teaching.exercise_server.store.deletions import Deletion
-from tests.support.class_changes import DoubledClass, save_draft
-from tests.support.gradebook_world import world_fixture  # noqa: F401 (fixture)
+from tests.support.teaching.class_changes import DoubledClass, save_draft
+from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (fixture)
 
 pytestmark = pytest.mark.exhaustive
 

@@ -10,7 +10,7 @@ from cluster.limits import MIB
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.contest.judging import choose_limits, derive_time_limit
 from cluster.teaching.scoring.model.problem import Limits
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     icpc,
     write,
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.teaching.scoring.contest.scoring import judge
 from cluster.teaching.scoring.points.responses import CaseResult
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     MODERN,
     cases,
     result,

@@ -16,7 +16,7 @@ from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.tasks.requests import Requests
-from tests.support.problem_packages import (
+from tests.support.teaching.problem_packages import (
     build_tasks,
     cases,
     icpc,

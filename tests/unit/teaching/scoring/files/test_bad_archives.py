@@ -14,7 +14,7 @@ from cluster.teaching.scoring.files import contents
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.files.trees import tree_of
 from cluster.teaching.scoring.model.files import Unreadable
-from tests.support.zips import METHODS, with_content, with_record, zip_bytes
+from tests.support.projects.zips import METHODS, with_content, with_record, zip_bytes
 
 BANK = "public class Bank { int balance; }"
 

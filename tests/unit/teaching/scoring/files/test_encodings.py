@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.grading_course import FULL, HALF, TESTS
-from tests.support.grading_submissions import folder
+from tests.support.teaching.grading_course import FULL, HALF, TESTS
+from tests.support.teaching.grading_submissions import folder
 
 LETTERS = ' class Text {{ String text = "{}"; }}'.format
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from cluster.teaching.scoring.files.online_text import text_in
-from tests.support.grading_submissions import read_zip
+from tests.support.teaching.grading_submissions import read_zip
 
 
 def test_a_source_may_be_typed_into_the_platforms_text_field(tmp_path: Path) -> None:

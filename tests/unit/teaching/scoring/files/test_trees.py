@@ -7,8 +7,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster.teaching.scoring.files import trees
-from tests.support.grading_submissions import BANK, MAIN, folder, read_zip
-from tests.support.zips import zip_bytes
+from tests.support.projects.zips import zip_bytes
+from tests.support.teaching.grading_submissions import BANK, MAIN, folder, read_zip
 
 
 def test_no_member_leads_out_of_its_archive(tmp_path: Path) -> None:

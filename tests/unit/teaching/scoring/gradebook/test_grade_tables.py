@@ -5,8 +5,8 @@ import pytest
 
 from cluster.teaching.api.gradebook import Gradebook
 from cluster.teaching.scoring.gradebook.grade_tables import tabulate_students
-from tests.support.gradebook_world import GradebookWorld
-from tests.support.two_courses import ClassList
+from tests.support.teaching.gradebook_world import GradebookWorld
+from tests.support.teaching.two_courses import ClassList
 
 
 @pytest.mark.exhaustive

@@ -20,9 +20,9 @@ from cluster.teaching.scoring.points.scorer import grade_submission, score
 from cluster.teaching.scoring.points.withholding import find_mock_limit
 from cluster.teaching.scoring.tasks.result_cache import InMemory
 from cluster.wire.hints import Hint
-from tests.support.grading_course import FULL, HALF, TESTS
-from tests.support.grading_files import made
-from tests.support.grading_gateway import GradingGateway
+from tests.support.teaching.grading_course import FULL, HALF, TESTS
+from tests.support.teaching.grading_files import made
+from tests.support.teaching.grading_gateway import GradingGateway
 
 
 def test_points_of_groups_and_of_the_whole(url: str, course: Path) -> None:

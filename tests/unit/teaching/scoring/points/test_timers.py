@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.scoring.points.guesses import find_timed_driver
-from tests.support.fake_solution import prepare
+from tests.support.teaching.fake_solution import prepare
 
 DRIVER = "class Demo { public static void main(String[] a) { %s } }"
 PROVIDED = "provided_files: [Demo.java]\n"

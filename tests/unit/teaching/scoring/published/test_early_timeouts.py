@@ -11,7 +11,7 @@ from cluster.teaching.scoring.points.rubric import TestId as UnitId
 from cluster.teaching.scoring.published.grader import disclose_timeout
 from cluster.teaching.scoring.tasks.task import Task, TaskKind
 from cluster.wire.jobs import TimedOutTest
-from tests.support.exercise_world import build_version
+from tests.support.teaching.exercise_world import build_version
 
 CASES = build_version().rubric
 UNIT = Item("pays", "pays", (), 1, unit=UnitId("BankTest", "pays", 0, 0))

@@ -8,7 +8,7 @@ import pytest
 from cluster.teaching.scoring.statement.attachments import Attachment
 from cluster.teaching.scoring.statement.parser import CELLS_MAX
 from cluster.teaching.scoring.statement.renderer import render_statement
-from tests.support.exercise_world import PLAN, PLAN_ID
+from tests.support.teaching.exercise_world import PLAN, PLAN_ID
 
 FILES = {"img/a plan.png": Attachment.of(PLAN), "task.pdf": Attachment.of(b"%PDF")}
 

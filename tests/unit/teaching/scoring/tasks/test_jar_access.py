@@ -9,7 +9,7 @@ from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.jar_access import withhold_jars
-from tests.support.jars import make_jar
+from tests.support.projects.jars import make_jar
 
 JARS = {
     "queue.jar": make_jar({"course/Queue.class": b"\1\0\11base/Node\7", "course/Bag.class": b""}),

@@ -13,10 +13,10 @@ from cluster.client import Client
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.teaching.scoring.tasks import job_queue
 from cluster.teaching.scoring.tasks.result_cache import InMemory
-from tests.support.grading_course import HALF, NOBODY_OWES, TESTS
-from tests.support.grading_files import made, points
-from tests.support.grading_gateway import GradingGateway
-from tests.support.listeners import listening
+from tests.support.network.listeners import listening
+from tests.support.teaching.grading_course import HALF, NOBODY_OWES, TESTS
+from tests.support.teaching.grading_files import made, points
+from tests.support.teaching.grading_gateway import GradingGateway
 
 
 def test_requests_are_retried_after_outages_and_overload(

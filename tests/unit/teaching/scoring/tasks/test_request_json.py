@@ -32,7 +32,7 @@ from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions
 from cluster.teaching.scoring.parts.faulty.suite import create_suite
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.tasks.requests import Requests
-from tests.support.problem_packages import cases, icpc, write
+from tests.support.teaching.problem_packages import cases, icpc, write
 
 RECORDED = Path(__file__).with_name("request_json.json")
 

@@ -21,7 +21,7 @@ from cluster.teaching.scoring.points.responses import (
     VariantResult,
 )
 from cluster.teaching.scoring.points.rubric import Rubric
-from tests.support.faulty_versions import write_suite
+from tests.support.teaching.faulty_versions import write_suite
 
 SECRET = "theSecret"
 CODE = "package shop; class Price {\n int version = %d; }"

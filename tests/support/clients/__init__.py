@@ -1,0 +1,1 @@
+"""Runs the commands and the Python client against stand-ins for a gateway."""

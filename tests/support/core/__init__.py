@@ -1,0 +1,1 @@
+"""Simulated nodes and their messages, for the tests of the protocols."""

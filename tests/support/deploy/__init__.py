@@ -1,0 +1,1 @@
+"""Runs playbooks and roles without real hosts."""

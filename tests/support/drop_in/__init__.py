@@ -1,0 +1,1 @@
+"""Requests to the interfaces of Jobe, Judge0, Piston and SandboxFusion."""

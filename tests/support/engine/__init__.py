@@ -1,0 +1,1 @@
+"""Real and fake JDKs, compilers, JVMs and runners."""

@@ -1,0 +1,1 @@
+"""Gateways on fakes, and requests to them."""

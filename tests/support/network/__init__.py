@@ -1,0 +1,1 @@
+"""Ports, certificates, and the servers and proxies that tests start."""

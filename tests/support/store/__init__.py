@@ -1,0 +1,1 @@
+"""Job stores on SQLite and PostgreSQL, and their faults."""

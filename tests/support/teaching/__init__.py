@@ -1,0 +1,1 @@
+"""Assignments, exercises and learning platforms for the tests of teaching."""

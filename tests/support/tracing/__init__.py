@@ -1,0 +1,1 @@
+"""Traced programs, and the references that their steps are compared with."""

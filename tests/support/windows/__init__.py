@@ -1,0 +1,1 @@
+"""Programs with windows, and the clients that operate them."""
