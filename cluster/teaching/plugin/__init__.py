@@ -1,0 +1,1 @@
+"""All that teaching adds to the cluster. `cluster.extensions.load_plugins` imports these modules by name."""
