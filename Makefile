@@ -226,10 +226,10 @@ bundle: $(VENV)/.runtime
 $(BIN)/python:
 	@scripts/prepare python $(VENV) $(PYTHON)
 
-PIP := $(BIN)/python -m pip --disable-pip-version-check -q install --constraint constraints.txt
+PIP := $(BIN)/python -m pip --disable-pip-version-check -q install --constraint scripts/constraints.txt
 
 # An environment that `uv venv` made has no pip.
-$(VENV)/.runtime: $(BIN)/python pyproject.toml setup.py constraints.txt
+$(VENV)/.runtime: $(BIN)/python pyproject.toml setup.py scripts/constraints.txt
 	@$(BIN)/python -c 'import pip' 2>/dev/null || scripts/step 'adding pip to $(VENV)' $(BIN)/python -m ensurepip
 	@scripts/step 'installing the tested version of pip' $(PIP) pip
 	@scripts/step 'installing javacluster and its dependencies into $(VENV)' $(PIP) --editable '.[mcp]'

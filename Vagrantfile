@@ -191,7 +191,7 @@ def define(config, name, number, memory_mib)
       lxc.customize "net.0.ipv4.gateway", "#{network}.1"
       lxc.customize "net.0.hwaddr", format("00:16:3e:00:03:%02x", number)
     end
-    # boxes/installation.rb runs it, once for all machines.
+    # scripts/boxes/installation.rb runs it, once for all machines.
     node.vm.provision Installation::PROVISIONER, type: :ansible, run: "never" do |ansible|
       ansible.playbook_command = ANSIBLE_PLAYBOOK if ANSIBLE_PLAYBOOK
       ansible.playbook = "site.yml"

@@ -1,4 +1,4 @@
-"""Prints the slow checks that a range of commits needs, by the table in CONTRIBUTING.md.
+"""Prints the slow checks that a range of commits needs, by the table in .github/CONTRIBUTING.md.
 
 python3 scripts/list_slow_checks.py FIRST..LAST    the changes of these commits
 python3 scripts/list_slow_checks.py COMMIT         all changes since this commit, also uncommitted ones
@@ -38,7 +38,7 @@ def parse_rules(guide: str) -> list[Rule]:
     """
     _, head, rest = guide.partition(TABLE_HEAD)
     if not head:
-        raise ValueError(f"CONTRIBUTING.md has no table that begins with\n{TABLE_HEAD}")
+        raise ValueError(f".github/CONTRIBUTING.md has no table that begins with\n{TABLE_HEAD}")
     table = rest.partition("\n\n")[0]
     rows = [line.strip("|").split("|") for line in table.splitlines()]
     return [Rule(_find_code(patterns), _find_code(checks)) for patterns, checks in rows]
@@ -96,7 +96,7 @@ def main(arguments: Sequence[str]) -> int:
         paths = list_changed_paths(arguments[0])
     except subprocess.CalledProcessError:  # git has printed the cause
         return USAGE
-    rules = parse_rules((ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8"))
+    rules = parse_rules((ROOT / ".github/CONTRIBUTING.md").read_text(encoding="utf-8"))
     rules += parse_scenarios((ROOT / "tests/hosts/scenarios.txt").read_text(encoding="utf-8"))
     causes = select_checks(rules, paths)
     if not causes:

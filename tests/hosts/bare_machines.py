@@ -49,7 +49,9 @@ class Machine:
         if not folder.exists():
             platforms = [f"--platform={each}_{processor}" for each in _PLATFORMS]
             target = [f"--python-version={python}", "--only-binary=:all:", *platforms]
-            _run_pip("download", f"--dest={folder}", "--constraint=constraints.txt", *target, str(wheel))
+            _run_pip(
+                "download", f"--dest={folder}", "--constraint=scripts/constraints.txt", *target, str(wheel)
+            )
             (folder / wheel.name).unlink(missing_ok=True)
         self.receive([*folder.iterdir()], ".index")
         settings = f"[install]\nno-index = true\nfind-links = /home/{USER}/.index\n"

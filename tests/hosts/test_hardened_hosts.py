@@ -40,7 +40,7 @@ def campus(fleet: Fleet, tmp_path_factory: pytest.TempPathFactory) -> Campus:
 def copy_with_other_harness(target: Path) -> Path:
     for name in ("cluster", "javacluster", "frontend"):
         shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__"))
-    for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, target)
     with (target / "cluster/java/harness/launcher/Launcher.java").open("a") as file:
         file.write("// Another harness.\n")

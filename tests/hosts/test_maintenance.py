@@ -34,7 +34,7 @@ def test_a_preview_restarts_no_node(cluster):
 
 
 def test_a_new_release_and_a_changed_setting_reach_all_live_hosts(cluster, tmp_path):
-    for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, tmp_path)
     for name in ("cluster", "javacluster", "frontend"):
         shutil.copytree(ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__"))

@@ -16,7 +16,7 @@ def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
     """Make a changed copy of the sources: `suffix` ends the version, `service` the module `node.process`."""
     source = tmp_path / "source"
     source.mkdir()
-    for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, source)
     ignored = shutil.ignore_patterns("__pycache__", "node_modules")
     for name in ("cluster", "javacluster", "frontend"):

@@ -19,7 +19,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from boxes.download import DEBIAN_IMAGES, locate_debian_image
+from scripts.boxes.download import DEBIAN_IMAGES, locate_debian_image
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.lengthy]
 

@@ -1,4 +1,4 @@
-"""When a Vagrant command runs site.yml (boxes/installation.rb). tests/hosts has real machines."""
+"""When a Vagrant command runs site.yml (scripts/boxes/installation.rb). tests/hosts has real machines."""
 
 import shutil
 import subprocess
@@ -69,6 +69,15 @@ end
     ],
 )
 def test_playbook_runs_once_for_new_machines_and_on_request(tmp_path, commands, events):
-    command = ["ruby", "--disable-gems", "-r", ROOT / "boxes/installation.rb", "-e", STAND_IN, "-e", commands]
+    command = [
+        "ruby",
+        "--disable-gems",
+        "-r",
+        ROOT / "scripts/boxes/installation.rb",
+        "-e",
+        STAND_IN,
+        "-e",
+        commands,
+    ]
     output = subprocess.check_output(command, cwd=tmp_path, text=True)
     assert ", ".join(output.splitlines()) == events

@@ -63,7 +63,7 @@ def variables(tmp_path):
     for name in ("cluster", "javacluster", "frontend"):
         (source / name).mkdir(parents=True)
     (source / "cluster/version.py").write_text('__version__ = "9.9"\n')
-    for name in ("pyproject.toml", "setup.py", "constraints.txt", "README.md", "LICENSE"):
+    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
         (source / name).touch()
     python = tmp_path / "python for café"
     python.write_text(PYTHON.format(work=tmp_path, python=sys.executable))

@@ -1,4 +1,4 @@
-"""boxes/plugin.rb in the real Vagrant, without a provider."""
+"""scripts/boxes/plugin.rb in the real Vagrant, without a provider."""
 
 import os
 import shutil
@@ -52,7 +52,7 @@ def test_killed_state_query_leaves_the_machine_unlocked(tmp_path):
         "PATH": os.environ["PATH"],
         "HOME": str(tmp_path),
         "LC_ALL": "C.UTF-8",
-        "PLUGIN": str(ROOT / "boxes/plugin.rb"),
+        "PLUGIN": str(ROOT / "scripts/boxes/plugin.rb"),
         "VAGRANT_CHECKPOINT_DISABLE": "1",
     }
     subprocess.run(["vagrant", "validate"], cwd=tmp_path, env=environment, check=True, timeout=120)

@@ -20,7 +20,13 @@ from tests.support.repository import text_files
 pytestmark = pytest.mark.exhaustive
 
 ROOT = DOCS.parent
-TOP_PAGES = ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "playbooks/README.md")
+TOP_PAGES = (
+    "README.md",
+    "CHANGELOG.md",
+    ".github/CONTRIBUTING.md",
+    ".github/SECURITY.md",
+    "playbooks/README.md",
+)
 PAGES_ALL = sorted([*DOCS.rglob("*.md"), *ROOT.glob("changelogs/*.md"), *(ROOT / name for name in TOP_PAGES)])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
 _CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
@@ -117,7 +123,7 @@ def test_messages_that_are_explained_are_those_of_the_product(page: str, least: 
 def test_every_page_is_in_the_sites_navigation() -> None:
     """Pages that only keep an old address working are listed under `not_in_nav` instead."""
     listed = re.findall(
-        r"^ +(?:- .*: )?(\S+\.md)$", (ROOT / "mkdocs.yml").read_text(encoding="utf-8"), re.MULTILINE
+        r"^ +(?:- .*: )?(\S+\.md)$", (ROOT / ".mkdocs.yml").read_text(encoding="utf-8"), re.MULTILINE
     )
     assert sorted(listed) == sorted(page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md"))
 

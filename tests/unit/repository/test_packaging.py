@@ -32,7 +32,7 @@ def _list_pins_for_newer_pythons() -> set[str]:
     """Return `NAME VERSION` for each constraint that does not apply to the oldest Python."""
     oldest = {"python_version": _lowest_python().removesuffix(".0")}
     pins = set()
-    for line in (ROOT / "constraints.txt").read_text(encoding="utf-8").splitlines():
+    for line in (ROOT / "scripts/constraints.txt").read_text(encoding="utf-8").splitlines():
         pin, _, marker = line.partition("#")[0].partition(";")
         if marker and not Marker(marker).evaluate(oldest):
             pins.add(pin.replace("==", " "))
@@ -76,7 +76,7 @@ def _pins(constraints: Path, python: str, platform: tuple[str, str]) -> dict[str
 @pytest.mark.parametrize("platform", CONTROLLERS)
 @pytest.mark.parametrize("python", PYTHONS)
 def test_constraints_pin_versions_that_work_on_the_controller(python, platform):
-    pins = _pins(ROOT / "constraints.txt", python, platform)
+    pins = _pins(ROOT / "scripts/constraints.txt", python, platform)
     core = pins["ansible-core"].removeprefix("==")
     assert core in SpecifierSet(">=2.22,<2.23" if python == "3.15" else "<2.23")
     assert core in SpecifierSet("<2.20") or python != "3.11"
@@ -92,7 +92,7 @@ def host_installation(tmp_path_factory):
         "cluster/version.py",
         "pyproject.toml",
         "setup.py",
-        "constraints.txt",
+        "scripts/constraints.txt",
         "README.md",
         "LICENSE",
     ):
@@ -119,7 +119,9 @@ def host_installation(tmp_path_factory):
 
 @pytest.mark.parametrize("platform", CONTROLLERS)
 def test_build_wheels_gives_hosts_the_linux_pins_from_any_controller(host_installation, platform):
-    assert _pins(host_installation[0], "3.11", platform) == _pins(ROOT / "constraints.txt", "3.11", LINUX)
+    assert _pins(host_installation[0], "3.11", platform) == _pins(
+        ROOT / "scripts/constraints.txt", "3.11", LINUX
+    )
 
 
 def test_build_wheels_works_on_disk_because_tmp_may_be_in_memory(host_installation):

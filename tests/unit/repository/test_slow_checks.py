@@ -1,4 +1,4 @@
-"""The table in CONTRIBUTING.md decides which slow checks a change needs, so no check may drop out of it."""
+"""The table in .github/CONTRIBUTING.md decides which slow checks a change needs, so no check may drop out of it."""
 
 import re
 import subprocess
@@ -9,7 +9,7 @@ from scripts import list_slow_checks
 from scripts.list_slow_checks import Rule, matches, parse_rules, parse_scenarios, select_checks
 from tests.support.repository import ROOT
 
-RULES = parse_rules((ROOT / "CONTRIBUTING.md").read_text())
+RULES = parse_rules((ROOT / ".github/CONTRIBUTING.md").read_text())
 
 
 def test_each_check_is_a_part_of_the_release_or_in_the_table():

@@ -9,7 +9,7 @@ import zlib
 from pathlib import Path
 from typing import IO
 
-from boxes.tools import BoxError, require_tool, run_tool
+from scripts.boxes.tools import BoxError, require_tool, run_tool
 
 DISK_GIB = 20
 """Debian's image has 3 GiB, too little for JDKs and releases. It grows its file system at boot."""

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from urllib.parse import unquote, urlsplit, urlunsplit
 
-from boxes.tools import BoxError, require_tool, run_tool
+from scripts.boxes.tools import BoxError, require_tool, run_tool
 
 DEBIAN_IMAGES = "https://cloud.debian.org/images/cloud"
 CODE_NAMES = {"12": "bookworm", "13": "trixie"}

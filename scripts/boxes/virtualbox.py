@@ -7,8 +7,8 @@ import uuid
 from contextlib import suppress
 from pathlib import Path
 
-from boxes.disk import DISK_GIB, needs_growing
-from boxes.tools import BoxError, require_tool, run_tool
+from scripts.boxes.disk import DISK_GIB, needs_growing
+from scripts.boxes.tools import BoxError, require_tool, run_tool
 
 # VirtualBox 7.0 has no option for the platform, and no Arm guests. Debian's arm64 image boots only by UEFI.
 _PLATFORM = {

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from boxes.disk import DISK_GIB, QEMU_IMG_REMEDY, needs_growing
-from boxes.tools import require_tool, run_tool
+from scripts.boxes.disk import DISK_GIB, QEMU_IMG_REMEDY, needs_growing
+from scripts.boxes.tools import require_tool, run_tool
 
 
 def require_tools() -> None:

@@ -10,7 +10,7 @@ import os
 import shutil
 from pathlib import Path
 
-from boxes.tools import BoxError, run_tool
+from scripts.boxes.tools import BoxError, run_tool
 
 LABEL = "cidata"
 _MKISOFS = ("-joliet", "-rock", "-volid", LABEL)

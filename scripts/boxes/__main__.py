@@ -9,11 +9,11 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from boxes import libvirt, virtualbox
-from boxes.disk import unpack_disk
-from boxes.download import DEBIAN_IMAGES, fetch_image, locate_debian_image
-from boxes.seed import build_seed, find_iso_tool
-from boxes.tools import BoxError
+from scripts.boxes import libvirt, virtualbox
+from scripts.boxes.disk import unpack_disk
+from scripts.boxes.download import DEBIAN_IMAGES, fetch_image, locate_debian_image
+from scripts.boxes.seed import build_seed, find_iso_tool
+from scripts.boxes.tools import BoxError
 
 PROVIDERS = {"libvirt": libvirt, "virtualbox": virtualbox}
 
