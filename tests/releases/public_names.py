@@ -13,7 +13,9 @@ from tests.support.releases import LAST, RELEASES, source_of
 
 HERE = Path(__file__).parent
 RECORD = HERE / f"names/{LAST}.txt"
-RETURNED_OBJECTS = ("cluster.client.courses",)
+RETURNED_OBJECTS = "cluster/**/client/courses.py"
+"""Classes whose objects a public method returns. Their methods are public, but their module may move."""
+
 POSITIONAL = "positional "
 
 
@@ -35,7 +37,8 @@ def list_names(tree, imports=()):
 
 
 def list_signatures(tree):
-    modules = sorted({*PUBLIC_MODULES, *RETURNED_OBJECTS})
+    (returned,) = (file.relative_to(tree).with_suffix("") for file in tree.glob(RETURNED_OBJECTS))
+    modules = sorted({*PUBLIC_MODULES, ".".join(returned.parts)})
     return json.loads(_run_in_tree(tree, "signatures.py", modules))
 
 

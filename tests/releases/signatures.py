@@ -19,14 +19,19 @@ def list_positional(function):
     return [parameter.name for parameter in parameters if parameter.kind <= parameter.POSITIONAL_OR_KEYWORD]
 
 
+def name_publicly(module_name):
+    """Return the name under which programs know a module: teaching's are re-exported from `cluster`."""
+    return module_name.replace("cluster.teaching.", "cluster.")
+
+
 def list_signatures(module):
     """Yield each class and method that the module has, and each function that it exports."""
     for name, value in vars(module).items():
         if name.startswith("_") or not getattr(value, "__module__", "").startswith("cluster."):
             continue
-        path = f"{module.__name__}.{name}"
+        path = f"{name_publicly(module.__name__)}.{name}"
         is_exported = name in getattr(module, "__all__", ())
-        is_own = is_exported or value.__module__ == module.__name__
+        is_own = is_exported or name_publicly(value.__module__) == name_publicly(module.__name__)
         if inspect.isfunction(value) and is_exported:
             yield path, is_own, list_positional(value)
         elif inspect.isclass(value) and not issubclass(value, (enum.Enum, type)):
