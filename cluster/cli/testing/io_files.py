@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from cluster.cli.sources import read_files, read_source
 from cluster.errors import ConfigError
-from cluster.projects.case_files import Pair, is_expected_file
+from cluster.io_tests.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project

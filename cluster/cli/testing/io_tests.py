@@ -17,7 +17,8 @@ from cluster.cli.sources import read_files
 from cluster.cli.testing.io_files import GROUP
 from cluster.cli.testing.suite import Suite
 from cluster.client.errors import Unfinished
-from cluster.projects.case_files import Pair
+from cluster.io_tests.case_files import Pair
+from cluster.io_tests.scanners import explain_scanner
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Project
 from cluster.teaching.assignments.cases import CaseReader, describe_case_file, read_judge
@@ -28,7 +29,6 @@ from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
-from cluster.teaching.scoring.points.scanners import explain_scanner
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
 from cluster.teaching.scoring.tasks.result_cache import InMemory
 from cluster.teaching.scoring.tasks.rounds import run_task

@@ -31,9 +31,9 @@ from cluster.cli.testing.schedule import Schedule
 from cluster.cli.testing.suite import Suite
 from cluster.errors import JobError
 from cluster.formatting import abbreviate, pluralize
+from cluster.io_tests.case_files import Pair
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable
-from cluster.projects.case_files import Pair
 from cluster.projects.layout import PLAIN
 from cluster.projects.model import Module, Project, find_project_folder, list_files, read_project
 from cluster.projects.plan import JavaPlan, plan_java, plan_jvm_options, plan_limits

@@ -18,8 +18,7 @@ from msgspec import UNSET, UnsetType
 from cluster.api.returned_files import BYTES_MAX
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.limits import MIB
-from cluster.projects.case_files import (
+from cluster.io_tests.case_files import (
     RARE_EXTENSIONS,
     Pair,
     drop_written,
@@ -27,6 +26,7 @@ from cluster.projects.case_files import (
     name_expected_file,
     pairs_of,
 )
+from cluster.limits import MIB
 from cluster.projects.data_files import NamedPaths, list_words
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path

@@ -15,7 +15,7 @@ from cluster.api.schemas import FILE_NAME
 from cluster.config.yaml import with_lines
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
-from cluster.projects.case_files import Pair, is_expected_file
+from cluster.io_tests.case_files import Pair, is_expected_file
 from cluster.projects.data_files import NamedPaths, is_document, is_source_backup
 from cluster.projects.layout import PLAIN, TEST_FRAMEWORK_JAR
 from cluster.projects.named_paths import check_named_path

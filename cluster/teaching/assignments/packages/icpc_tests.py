@@ -9,7 +9,7 @@ from typing import Any, Literal
 import attrs
 
 from cluster.errors import ConfigError
-from cluster.projects.case_files import natural_key
+from cluster.io_tests.case_files import natural_key
 from cluster.teaching.assignments.packages.documents import Document, Points, require_files
 from cluster.teaching.assignments.packages.files import Files
 from cluster.teaching.scoring.contest.scoring import full_score, members_of, pass_fail

@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 import attrs
 
+from cluster.io_tests.scanners import explain_scanner
 from cluster.source.declarations import find_identifiers, has_entry_point
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
@@ -20,7 +21,6 @@ from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_main_classes, get_top_level_name, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
-from cluster.teaching.scoring.points.scanners import explain_scanner
 from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.wire.hints import SEVERAL_MAINS

@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.teaching.scoring.points.scanners import explain_scanner
+from cluster.io_tests.scanners import explain_scanner
 
 EXCEPTION = "java.util.NoSuchElementException"
 IN_UNIT_TEST = f"{EXCEPTION} (the program reads more input than there is)"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import ConfigError
-from cluster.projects.case_files import pairs_of
+from cluster.io_tests.case_files import pairs_of
 
 
 @pytest.mark.parametrize(
