@@ -16,24 +16,11 @@ from cluster.teaching.api.exercises import STUDENTS_MAX
 from cluster.teaching.rehearsal import rehearsal
 from cluster.teaching.rehearsal.report import format_page as format_exam
 from cluster.teaching.rehearsal.scenes import Plan
-from cluster.tools.bench import (
-    assist,
-    calls,
-    dialogues,
-    failover,
-    growth,
-    jars,
-    java,
-    java_report,
-    jdks,
-    saturation,
-    soak,
-    starvation,
-    survival,
-    workloads,
-)
+from cluster.tools.bench import jars, jdks, starvation, survival, workloads
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import format_json
+from tests.manual.benchmarks import assist, dialogues, failover, growth, java, java_report, saturation, soak
+from tests.support.drop_in import many_calls as calls
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 

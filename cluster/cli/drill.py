@@ -15,12 +15,12 @@ import click
 
 from cluster.local.cluster import PEERS_MAX
 from cluster.tools.bench.temporary import temporary_directory
-from cluster.tools.capacity.measure import format_line, measure
-from cluster.tools.drill.pressure import measure_pressure
-from cluster.tools.drill.pressure_report import format_lines
 from cluster.tools.drill.runner import Drill, Plan, summary
 from cluster.tools.drill.schedule import SELECTIONS
 from cluster.tools.reports import format_json
+from tests.manual.benchmarks.pressure import measure_pressure
+from tests.manual.benchmarks.pressure_report import format_lines
+from tests.support.capacity.measure import format_line, measure
 
 MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 DEFAULT = Plan()

@@ -55,7 +55,7 @@ from cluster.java.vm import process as jvm
 lower = bounds.lower
 bounds.lower = lambda pid, name, most: name == "nproc" or lower(pid, name, most)
 sys.argv[1:] = sys.argv[4:]  # python -m module
-runpy.run_module("cluster.tools.bench.alone", run_name="__main__", alter_sys=True)
+runpy.run_module("tests.support.engine.alone", run_name="__main__", alter_sys=True)
 """
 """A node that sets no limit on the number of processes, whether from outside or (`PROCESSES`) inside."""
 
@@ -65,7 +65,7 @@ from cluster.java.vm import one_shot as oneshot
 append = oneshot._OutputBuffer.append
 oneshot._OutputBuffer.append = lambda self, data, limit: append(self, data, 3 * limit)
 sys.argv[1:] = sys.argv[4:]  # python -m module
-runpy.run_module("cluster.tools.bench.alone", run_name="__main__", alter_sys=True)
+runpy.run_module("tests.support.engine.alone", run_name="__main__", alter_sys=True)
 """
 """A node that keeps three times as much output as the limit allows."""
 
@@ -85,7 +85,7 @@ def spawn_and_leave(self, *what, **how):
     return spawn(self, *what, **how)
 sandbox.Sandbox.spawn = spawn_and_leave
 sys.argv[1:] = sys.argv[4:]  # python -m module
-runpy.run_module("cluster.tools.bench.alone", run_name="__main__", alter_sys=True)
+runpy.run_module("tests.support.engine.alone", run_name="__main__", alter_sys=True)
 """.replace("BWRAP", shutil.which("bwrap") or "")
 """A node that leaves a stray bubblewrap behind with each sandbox that it starts."""
 

@@ -3,7 +3,8 @@
 import pytest
 
 from cluster.errors import Unavailable
-from cluster.tools.bench import assignment, submissions, user_commands
+from cluster.teaching.workloads import assignment
+from cluster.tools.bench import submissions, user_commands
 
 
 def test_the_commands_of_the_benchmark_run_and_a_lost_point_ends_it(shared):

@@ -12,11 +12,11 @@ import pytest
 
 from cluster.java.jdk.find import Jdk
 from cluster.limits import MIB
-from cluster.tools.bench.driver import ANSWER_S
 from cluster.wire.jobs import JobResult, Options, Program, Source, Verdict
 from cluster.wire.runtimes import feature_release
 from tests.support.engine.further_jdk import PATIENCE_S, further_jdk
 from tests.support.engine.java_driver import JavaDriver
+from tests.support.engine.runner_process import ANSWER_S
 from tests.support.waiting import eventually
 
 VERSION = "class V { public static void main(String[] a) { System.out.print(Runtime.version().feature()); } }"

@@ -16,8 +16,8 @@ from statistics import fmean
 import pytest
 
 from cluster.local.processes import Process, stop, wait_until
-from cluster.tools.capacity import measure
 from tests.integration.live import free_base_port
+from tests.support.capacity import measure
 
 pytestmark = pytest.mark.lengthy
 

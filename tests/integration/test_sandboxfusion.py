@@ -15,8 +15,8 @@ from sandbox_fusion import CommandRunStatus, RunCodeRequest, RunCodeResponse, Ru
 
 from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
-from cluster.tools.bench.calls import KINDS, at_once, calls
 from tests.integration.live import Live
+from tests.support.drop_in.many_calls import KINDS, at_once, calls
 
 MAIN = (
     "import java.util.*; public class Main { public static void main(String[] args) throws Exception { %s } }"

@@ -26,9 +26,9 @@ from cluster.teaching.rehearsal.figures import Audit
 from cluster.teaching.rehearsal.material import Material
 from cluster.teaching.rehearsal.report import format_page
 from cluster.teaching.rehearsal.scenes import Plan, Scene
-from cluster.tools.bench import assignment
+from cluster.teaching.workloads import assignment
 from cluster.tools.bench.temporary import temporary_directory
-from cluster.tools.capacity import measure
+from tests.support.capacity import measure
 from tests.support.network.certificates import write_certificate
 from tests.support.releases import ROOT
 from tests.support.teaching.exercise_world import build_version

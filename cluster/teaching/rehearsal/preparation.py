@@ -14,7 +14,7 @@ from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.published.version import Version
-from cluster.tools.bench import assignment as library
+from cluster.teaching.workloads import assignment as library
 from cluster.tools.bench.plain import create_directory
 from cluster.tools.load_driver import Log
 

@@ -13,14 +13,14 @@ from cluster.java.host import libraries
 from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.java.jdk.find import find
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.backends import Backend, use_commands, use_engine
-from cluster.tools.bench.driver import start_engine
-from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
 from cluster.wire.runtimes import feature_release
+from tests.manual.benchmarks.backends import Backend, use_commands, use_engine
+from tests.manual.benchmarks.programs import WORKLOADS, Workload
+from tests.support.engine.runner_process import start_engine
 
 LIBRARY = "junit5"
 ROUNDS = 4

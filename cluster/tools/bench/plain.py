@@ -12,7 +12,7 @@ import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import Jdk
-from cluster.tools.bench import assignment
+from cluster.teaching.workloads import assignment
 from cluster.tools.bench.submissions import Submission
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.http_client import TIMEOUT_S

@@ -14,11 +14,11 @@ from cluster import client
 from cluster.errors import EnvironmentFault, Unavailable
 from cluster.tools import busy_core, http_client
 from cluster.tools.bench import SETTLE_S, submissions
-from cluster.tools.bench.ejection_watch import EjectionWatch
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
+from tests.manual.benchmarks.ejection_watch import EjectionWatch
 
 PEERS = 4
 """A leader and three workers."""

@@ -8,7 +8,8 @@ import sysconfig
 from collections.abc import Mapping, Sequence
 
 from cluster.errors import Unavailable
-from cluster.tools.bench import assignment, plain
+from cluster.teaching.workloads import assignment
+from cluster.tools.bench import plain
 from cluster.tools.bench.submissions import Submission
 
 _COMMAND = shutil.which("javacluster", path=sysconfig.get_path("scripts")) or "javacluster"

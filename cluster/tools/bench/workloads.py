@@ -15,9 +15,10 @@ import msgspec
 from cluster.errors import Unavailable
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import Jdk, find
-from cluster.tools.bench import SETTLE_S, assignment, mistakes, plain, submissions, user_commands
+from cluster.teaching.workloads import assignment
+from cluster.teaching.workloads.exercise import Exercise
+from cluster.tools.bench import SETTLE_S, mistakes, plain, submissions, user_commands
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
-from cluster.tools.bench.exercise import Exercise
 from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, Launcher, Tool
 from cluster.tools.bench.submissions import IO_TESTS, UNIT_TESTS, Submission
 from cluster.tools.bench.temporary import temporary_cluster

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import yaml
 
 from cluster.local.processes import wait_until
-from cluster.tools.capacity import WINDOW, measure
+from tests.support.capacity import WINDOW, measure
 from tests.support.releases import ROOT
 
 READY_S = 180
@@ -25,7 +25,7 @@ class SimulatedGateway(NamedTuple):
 
 @contextmanager
 def start_nodes(files, tree=ROOT):
-    command = [sys.executable, "-m", "cluster.tools.capacity.nodes", *files]
+    command = [sys.executable, "-m", "tests.support.capacity.nodes", *files]
     environment = os.environ | {WINDOW: "0", "PYTHONPATH": str(tree)}
     home = files[0].parent
     with (

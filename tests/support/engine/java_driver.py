@@ -9,10 +9,10 @@ import msgspec
 
 from cluster.errors import RemoteProtocolError
 from cluster.limits import Limits
-from cluster.tools.bench.driver import ANSWER_S, Reply, RunnerProcess
 from cluster.tools.bench.usage import tree
 from cluster.wire.jobs import HostFault, Input, JobResult, Program, Run, Source
 from tests.support.engine.prepared import cache_settings, java_settings
+from tests.support.engine.runner_process import ANSWER_S, Reply, RunnerProcess
 
 __all__ = ["ANSWER_S", "JavaDriver", "main_class", "program"]
 

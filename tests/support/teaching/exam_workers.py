@@ -11,12 +11,12 @@ import msgspec
 
 from cluster.config import load
 from cluster.net.reactor import install
-from cluster.tools.capacity import simulated_workers
 from cluster.wire.dialogues import DialogueState, SlotUse
 from cluster.wire.jobs import Compilation, JobResult, Run, Verdict
 from cluster.wire.messages import Assign, DispatchKey, Feed, Finished, Progress
 from cluster.wire.queries import CompletionCandidate, QueryResult
 from cluster.wire.runtimes import Offer
+from tests.support.capacity import simulated_workers
 
 QUERY_S = 0.04
 START_S = 0.15

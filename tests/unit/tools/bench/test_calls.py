@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
-from cluster.tools.bench.calls import KINDS, Burst, Report, calls, format_page
 from cluster.tools.reports import Percentiles
+from tests.support.drop_in.many_calls import KINDS, Burst, Report, calls, format_page
 
 
 def test_calls_are_of_all_kinds_and_each_program_has_its_inputs() -> None:

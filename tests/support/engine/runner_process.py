@@ -59,7 +59,7 @@ class RunnerProcess:
         self.state = state
         argument = msgspec.json.encode({"state": str(state), **setup}).decode()
         self._process = subprocess.Popen(
-            [*self.prefix, sys.executable, "-m", "cluster.tools.bench.alone", argument],
+            [*self.prefix, sys.executable, "-m", "tests.support.engine.alone", argument],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
         )

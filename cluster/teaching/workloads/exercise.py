@@ -10,7 +10,7 @@ from cluster.errors import Unavailable
 from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.teaching.client.exercises import Link, StudentClient
-from cluster.tools.bench import assignment
+from cluster.teaching.workloads import assignment
 from cluster.tools.bench.plain import create_directory
 
 _WAIT_S = 30

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from cluster.tools.bench.failover import (
+from cluster.tools.reports import Percentiles
+from tests.manual.benchmarks.failover import (
     Kind,
     Report,
     Result,
     format_page,
     merge_reports,
 )
-from cluster.tools.reports import Percentiles
 
 
 def result(kind: Kind, seconds: float) -> Result:

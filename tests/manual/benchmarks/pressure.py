@@ -34,10 +34,10 @@ from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history
 from cluster.tools.drill.load import REQUEST_TIMEOUT_S, Attempt, exchange
-from cluster.tools.drill.pressure_report import Phase, Pressure, phase_of
 from cluster.tools.http_client import JSON, OK, build_post, connect, read_metric
 from cluster.tools.load_driver import Clients, Log, drive, pace
 from cluster.tools.reports import Percentiles, machine
+from tests.manual.benchmarks.pressure_report import Phase, Pressure, phase_of
 
 PEERS = 3
 SLOTS = 2

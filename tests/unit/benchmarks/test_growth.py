@@ -6,7 +6,7 @@ from cluster.config import config_of
 from cluster.ids import Role
 from cluster.local.cluster import Layout
 from cluster.tools.bench import HTTP_ABOVE_BASE
-from cluster.tools.bench.growth import (
+from tests.manual.benchmarks.growth import (
     SETTINGS,
     WORKERS_MAX,
     Report,

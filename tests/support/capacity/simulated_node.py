@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.node.process import Node
-from cluster.tools.capacity import PROGRAM
 from cluster.wire.jobs import JobResult
+from tests.support.capacity import PROGRAM
 
 RETRY_S = 0.2
 """Pause after a refusal, which comes while there is no leader yet."""

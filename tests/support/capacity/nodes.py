@@ -1,6 +1,6 @@
 """Runs nodes of a measurement in one process until SIGTERM.
 
-`python -m cluster.tools.capacity.nodes NODE.yml...`
+`python -m tests.support.capacity.nodes NODE.yml...`
 
 A worker's file starts a simulated worker (`simulated_workers`); any other file a complete node without its
 Java side. The leader's metrics show how many jobs were done.
@@ -18,15 +18,15 @@ from twisted.python.failure import Failure
 from cluster.config import load
 from cluster.ids import Role
 from cluster.net import reactor as monotonic
-from cluster.tools.capacity import WINDOW
+from tests.support.capacity import WINDOW
 
 
 def main(files: list[str]) -> None:
     """Start all nodes; if one fails to start, all are ended."""
     reactor: Any = monotonic.install()
     # Klein installs a reactor when it is imported, so ours must be there first.
-    from cluster.tools.capacity.simulated_node import SimulatedNode
-    from cluster.tools.capacity.simulated_workers import SimulatedWorker, WorkerGroup
+    from tests.support.capacity.simulated_node import SimulatedNode
+    from tests.support.capacity.simulated_workers import SimulatedWorker, WorkerGroup
 
     configs = [load(Path(file)) for file in files]
     nodes = [

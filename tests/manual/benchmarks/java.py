@@ -13,13 +13,13 @@ import urllib3
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import find
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.backends import Backend, use_commands, use_engine, use_gateway
-from cluster.tools.bench.driver import start_engine
-from cluster.tools.bench.programs import WORKLOADS, Workload
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import Measured, Percentiles, machine
+from tests.manual.benchmarks.backends import Backend, use_commands, use_engine, use_gateway
+from tests.manual.benchmarks.programs import WORKLOADS, Workload
+from tests.support.engine.runner_process import start_engine
 
 CLIENTS = 8
 PAUSE_S = 0.1

@@ -14,11 +14,11 @@ from cluster.java.jdk.find import Jdk
 from cluster.local.cluster import LocalCluster
 from cluster.tools import http_client
 from cluster.tools.bench import plain
-from cluster.tools.bench.driver import Engine
-from cluster.tools.bench.programs import Workload
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
 from cluster.tools.load_driver import Round, drive
 from cluster.wire.jobs import Input, Options, Program, Source
+from tests.manual.benchmarks.programs import Workload
+from tests.support.engine.runner_process import Engine
 
 
 @attrs.frozen

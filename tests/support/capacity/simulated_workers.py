@@ -33,7 +33,6 @@ from cluster.net.tls.identity import load_keyring, load_tls_options
 from cluster.net.udp.addresses import Addresses
 from cluster.net.udp.flood_guard import FloodGuard
 from cluster.net.udp.socket import DatagramPort
-from cluster.tools.capacity import OUTCOME
 from cluster.wire.jobs import JobResult
 from cluster.wire.messages import (
     Assign,
@@ -49,6 +48,7 @@ from cluster.wire.messages import (
     Pong,
 )
 from cluster.wire.sealing import Opener, Sealer
+from tests.support.capacity import OUTCOME
 
 
 class WorkerGroup:

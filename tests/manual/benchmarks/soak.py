@@ -16,12 +16,12 @@ import psutil
 
 from cluster.limits import MIB, Limits
 from cluster.local.processes import wait_until
-from cluster.tools.bench.backends import use_engine
-from cluster.tools.bench.driver import Engine, start_engine
-from cluster.tools.bench.programs import WORKLOADS
 from cluster.tools.bench.usage import memory_mib, tree
 from cluster.tools.load_driver import Log, drive
 from cluster.wire.jobs import Program, Source, Verdict
+from tests.manual.benchmarks.backends import use_engine
+from tests.manual.benchmarks.programs import WORKLOADS
+from tests.support.engine.runner_process import Engine, start_engine
 
 IN_FLIGHT = 4
 """Jobs sent concurrently: more than the node's two slots, so that it is never without work."""

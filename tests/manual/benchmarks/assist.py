@@ -12,11 +12,11 @@ from cluster.api.assist import COMPLETIONS, DIAGNOSTICS
 from cluster.errors import ClusterError
 from cluster.tools import http_client
 from cluster.tools.bench import SETTLE_S
-from cluster.tools.bench.java import PAUSE_S
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
+from tests.manual.benchmarks.java import PAUSE_S
 
 WARM_UP_ROUNDS = 20
 RUN = "hello-world run"

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from cluster.tools.bench.java import CLIENTS, Cell, JavaReport
-from cluster.tools.bench.java_report import format_page, format_plot
 from cluster.tools.reports import Percentiles
+from tests.manual.benchmarks.java import CLIENTS, Cell, JavaReport
+from tests.manual.benchmarks.java_report import format_page, format_plot
 
 WAYS = {"javac, java": 500.0, "java File.java": 400.0, "engine alone": 20.0, "cluster, HTTP": 25.0}
 

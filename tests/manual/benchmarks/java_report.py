@@ -6,8 +6,8 @@ import math
 from collections.abc import Callable, Iterable, Mapping
 from types import MappingProxyType
 
-from cluster.tools.bench.java import CLIENTS, PAUSE_S, Cell, JavaReport
 from cluster.tools.reports import Canvas, describe_run, join_page, table
+from tests.manual.benchmarks.java import CLIENTS, PAUSE_S, Cell, JavaReport
 
 OURS = "cluster, HTTP"
 

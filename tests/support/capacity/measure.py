@@ -19,8 +19,8 @@ from cluster.local.processes import Port, Process, require_free, spawn, stop, wa
 from cluster.tools import http_client
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import cpu_seconds
-from cluster.tools.capacity import PROGRAM, WINDOW
 from cluster.tools.load_driver import Clients, Log
+from tests.support.capacity import PROGRAM, WINDOW
 
 HOST = "127.0.0.1"
 GATEWAY = 0
@@ -139,7 +139,7 @@ def _look(port: int) -> client.ClusterView:
 
 def start_nodes(directory: Path, name: str, files: list[Path], window: int = 0) -> Process:
     """Start nodes in one process; a gateway keeps `window` jobs of its own in flight."""
-    command = [sys.executable, "-m", "cluster.tools.capacity.nodes", *map(str, files)]
+    command = [sys.executable, "-m", "tests.support.capacity.nodes", *map(str, files)]
     os.environ[WINDOW] = str(window)
     return spawn(command, directory, directory / f"{name}.log")
 

@@ -1,7 +1,7 @@
 """A benchmark notices ejections, elections and warnings in the status."""
 
 from cluster.client.encoding import ClusterView, FaultView, NodeView
-from cluster.tools.bench.ejection_watch import EjectionWatch
+from tests.manual.benchmarks.ejection_watch import EjectionWatch
 
 
 def test_the_watch_counts_warnings_that_differ_only_in_their_numbers_together():

@@ -13,13 +13,13 @@ import msgspec
 from cluster import client
 from cluster.tools import http_client
 from cluster.tools.bench import submissions
-from cluster.tools.bench.ejection_watch import POLL_S, EjectionWatch
 from cluster.tools.bench.plain import JUNIT_5
 from cluster.tools.bench.starvation import PEERS
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Clients, Log
 from cluster.tools.reports import Measured, describe_run, join_page, machine, table
+from tests.manual.benchmarks.ejection_watch import POLL_S, EjectionWatch
 
 CLIENTS_PER_SLOT = 2
 """One client's job runs in the slot, and the other's waits for it."""
