@@ -51,7 +51,7 @@ def backup(config: Path | None, directory: Path, file: Path, *, force: bool) -> 
     else:
         contents = backups.back_up(store, file)
     click.echo(f"wrote {file}: {contents.describe()}")
-    print_json({"file": str(file), **contents._asdict(), "left_out": unknown})
+    print_json({"file": str(file), **contents.to_json(), "left_out": unknown})
     if unknown:
         click.echo(f"warning: left out what this release does not know: {', '.join(unknown)}", err=True)
     if contents.damage:
@@ -85,7 +85,7 @@ def restore(config: Path | None, directory: Path, file: Path, *, skip_damaged: b
         else:
             contents, kept = backups.restore(file, store, skip_damaged=skip_damaged)
     click.echo(f"restored {file}: {contents.describe()}")
-    print_json({"file": str(file), **contents._asdict(), "previous": None if kept is None else str(kept)})
+    print_json({"file": str(file), **contents.to_json(), "previous": None if kept is None else str(kept)})
     if contents.damage:
         click.echo(f"warning: left out {contents.damage}", err=True)
     if kept is not None:

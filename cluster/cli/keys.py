@@ -10,14 +10,13 @@ from pathlib import Path
 import click
 import msgspec
 
-from cluster.cli.json_output import json_option
 from cluster.cli.options import directory_option, local_cluster
-from cluster.cli.store_options import load_gateway, store_options
 from cluster.cli.suggestions import Group
 from cluster.cli.systems import LINUX, system
 from cluster.config import load, tokens
 from cluster.config.tokens import Token
 from cluster.errors import ClusterError, ConfigError, EnvironmentFault
+from cluster.extensions import load_plugins
 from cluster.limits import SHARE_MAX
 from cluster.net.clock import monotonic_seconds
 from cluster.net.disk.atomic_write import read_secret, replace_file
@@ -30,8 +29,16 @@ _OTHER_GATEWAYS = (
     "\n  for an Ansible inventory: run `ansible-playbook site.yml --limit gateways`"
 )
 
+_PLUGINS = load_plugins("keys")
+"""The modules of the parts that store data for tenants. Each module has these names:
 
-@click.group(cls=Group)
+* `COMMANDS`: further commands of this group.
+* `purge`: a `tenant_purge.Purge`. `PURGED` lists the kinds that it counts.
+* `warn_of_last_token(name)`: says what stops working for a tenant whose last token was revoked.
+"""
+
+
+@click.group(cls=Group, commands=[command for plugin in _PLUGINS for command in plugin.COMMANDS])
 def keys() -> None:
     """Make, list and revoke the tokens of a gateway's clients.
 
@@ -127,11 +134,8 @@ def revoke(which: str, file: Path, directory: Path) -> None:
         f"revoked {len(gone)} of {len(known)} tokens. To make this effective,{_advise(file, directory)}"
     )
     for name in sorted({one.name for one in gone} - {one.name for one in kept}):
-        click.echo(
-            f"warning: {name} has no token left, so the links of its students and teachers stop working. "
-            f"A new token or `javacluster keys transfer --from {name} --to TENANT` brings them back",
-            err=True,
-        )
+        for plugin in _PLUGINS:
+            plugin.warn_of_last_token(name)
 
 
 @keys.command()
@@ -151,7 +155,6 @@ def purge(name: str, config: Path, *, yes: bool) -> None:
     The tenant's tokens stay valid until `keys revoke`.
     """
     from cluster.gateway.store.tenant_purge import open_store, purge_tenant
-    from cluster.teaching.exercise_server.store.purge import purge_exercises  # slow to import
 
     store = open_store(load(config), monotonic_seconds, lambda text: click.echo(text, err=True), read_secret)
     with closing(store.engine):
@@ -159,47 +162,16 @@ def purge(name: str, config: Path, *, yes: bool) -> None:
             click.confirm(
                 f"Delete all jobs, uploads and exercises of `{name}`? This can't be undone.", abort=True
             )
-        deleted = purge_tenant(store, name, time.sleep, [purge_exercises])
+        deleted = purge_tenant(store, name, time.sleep, [plugin.purge for plugin in _PLUGINS])
     if not deleted:
         click.echo(f"nothing deleted: the job store has nothing of `{name}`")
         return
-    kinds = ("exercises", "courses", "drafts")
+    kinds = (kind for plugin in _PLUGINS for kind in plugin.PURGED)
     further = "".join(f", {deleted[kind]} {kind}" for kind in kinds if deleted[kind])
     click.echo(
         f"deleted from {name}: {deleted['jobs']} jobs, {deleted['callbacks']} pending callbacks,"
         f" {deleted['uploads']} uploads{further}"
     )
-
-
-@keys.command()
-@store_options
-@click.option("--to", "target", metavar="TENANT", help="Give the data to this tenant, which has a token.")
-@click.option(
-    "--from",
-    "source",
-    metavar="TENANT",
-    default="",
-    help="Take the data of this tenant, whose tokens are revoked.  [default: data stored without a token]",
-)
-@click.option("--suffix", default="", metavar="TEXT", help="Add this to names that the new owner has too.")
-@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
-@json_option
-def transfer(
-    config: Path | None, directory: Path, target: str | None, source: str, suffix: str, *, yes: bool
-) -> None:
-    """List exercises that no token reaches, or give them to a tenant.
-
-    Without --to, it changes nothing. With --to, the tenant gets the exercises and courses with their grades,
-    drafts and uploads in one transaction, and their links work again. Run it on a gateway's host; the gateway
-    may be running.
-    """
-    from cluster.cli.transfer import run_transfer  # slow to import
-
-    if target is None and (source or suffix):
-        raise click.UsageError("--from and --suffix need --to")
-    if not (source + suffix).isprintable():
-        raise click.UsageError("--from and --suffix must have only printable characters")
-    run_transfer(load_gateway(config, directory), source, target, suffix, yes=yes)
 
 
 def _advise(file: Path, directory: Path) -> str:

@@ -1,4 +1,7 @@
-"""A gateway's own backups, once it has an exercise: daily, before an update, and after `down`."""
+"""A gateway's own backups: daily, before an update, and after `down`.
+
+They begin once the store has data that can't be replaced, such as an exercise. Jobs expire, and need none.
+"""
 
 from __future__ import annotations
 
@@ -20,8 +23,10 @@ from cluster.errors import ClusterError, StorageError
 from cluster.gateway.store import rotation
 from cluster.gateway.store.backup import open_read_only
 from cluster.gateway.store.postgres_config import create_connection
+from cluster.gateway.store.schema import PLUGINS
 from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.state_files import BACKUP_RECORD, BackupRecord, has_new_work, read_backup_record
+from cluster.gateway.store.tables import has_data
 from cluster.host_resources import BACKUPS
 from cluster.net.disk.atomic_write import read_secret, replace_file
 from cluster.version import LEVEL, __version__
@@ -79,7 +84,7 @@ class DailyBackups:
         """Make a backup if one is due; return the seconds until the next poll."""
         now = self._utc()
         record = read_backup_record(self._state)
-        if record is None and not self._has_exercise():
+        if record is None and not self._has_irreplaceable_data():
             return POLL_S
         record = record or BackupRecord(None, now + GRACE_S)
         if not is_update and record.completed is not None and 0 <= now - record.completed < INTERVAL_S:
@@ -107,7 +112,8 @@ class DailyBackups:
         """
         settings = self._config.gateway
         record = read_backup_record(self._state)
-        if default_directory == "off" or not settings.backups_kept or not (record or self._has_exercise()):
+        is_off = default_directory == "off" or not settings.backups_kept
+        if is_off or not (record or self._has_irreplaceable_data()):
             return None
         # This command may have other environment variables than the gateway had.
         recorded = str(Path(record.directory).parent) if record and record.directory else None
@@ -135,16 +141,18 @@ class DailyBackups:
         record = BackupRecord(completed, due, RELEASE, str(self._directory))
         replace_file(self._state / BACKUP_RECORD, msgspec.json.encode(record))
 
-    def _has_exercise(self) -> bool:
+    def _has_irreplaceable_data(self) -> bool:
         """A store that can't be read has none. The gateway reports that fault."""
-        query = "SELECT 1 FROM exercises LIMIT 1"
+        tables = [table for plugin in PLUGINS for table in plugin.IRREPLACEABLE]
+        if not tables:
+            return False
         with suppress(sqlite3.Error, ClusterError):
             if not self._config.gateway.jobs_store_file:
                 with closing(open_read_only(self._state / FILE)) as file:
-                    return bool(file.execute(query).fetchall())
+                    return has_data(file.execute, tables)
             address = create_connection(self._config, self._utc, self._warn, read_secret).address
             from cluster.gateway.store import postgres_backup  # needs the driver
 
             with postgres_backup.connect(address, self._config.cluster) as database:
-                return bool(database.execute(query).fetchall())
+                return has_data(database.execute, tables)
         return False

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from cluster.errors import StorageError
 from cluster.gateway.store import checksums
-from cluster.gateway.store.schema import APPLICATION
+from cluster.gateway.store.schema import APPLICATION, PLUGINS, refuse_missing_parts
 from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.tables import Contents, count_contents
 from cluster.migrations.store.sqlite import read_format
@@ -22,10 +22,6 @@ _SIDECARS = ("-wal", "-shm", "-journal")
 """Suffixes of the files that SQLite keeps beside a database."""
 
 _BUSY_S = 30.0
-
-RESTORED = "restored"
-"""This nonce tells the sender of grades that the learning platforms may have newer ones. With a column of its
-own, the last release would restore no backup."""
 
 _Finish = Callable[[sqlite3.Connection], checksums.Damage]
 """Verifies the values in a copy, and prepares it for its use."""
@@ -114,9 +110,10 @@ def _finish_restore(
             f"{backup} has {damage.describe()}: use an earlier backup, or --skip-damaged for the rest"
         )
     checksums.delete_damaged(copy, damage)
-    if not is_move and checksums.has_table(copy, "lti_key"):
+    if not is_move:
         with copy:
-            copy.execute("INSERT OR IGNORE INTO lti_nonces SELECT ?, 1e12 FROM lti_key", (RESTORED,))
+            for plugin in PLUGINS:
+                plugin.mark_restored(copy)
     return damage
 
 
@@ -158,6 +155,7 @@ def _copy(source: Path, target: Path, finish: _Finish, *, is_rebuilt: bool) -> C
             raise StorageError(f"{source}: this is no job store of javacluster")
         if (found := read_format(original.execute)) > LEVEL:
             raise StorageError(f"{source}: written by a newer release (format {found}): use that release")
+        refuse_missing_parts(str(source), partial(checksums.has_table, original))
         if source.stat().st_size % original.execute("PRAGMA page_size").fetchone()[0]:
             raise StorageError(f"{source}: the file is truncated: copy it again, or use an earlier backup")
         # Either is one read transaction, which does not block the gateway's writes.

@@ -15,21 +15,27 @@ from typing import NamedTuple
 import msgspec
 
 from cluster.gateway.store.records import is_intact
-from cluster.gateway.store.schema import TABLES
+from cluster.gateway.store.schema import PLUGINS, TABLES
 
-_SEALS = {
-    "backup_seal": (
-        *("jobs", "notes", "calls", "files", "named", "progress", "exercise_key", "exercises", "versions"),
-        *("students", "attempts", "submissions", "lti_key", "lti_nonces", "grades"),
-    ),
-    "later_seal": ("courses", "members", "offerings", "grade_changes", "outcomes", "drafts", "regrades"),
-    "third_seal": ("invitations",),
-    "fourth_seal": tuple(TABLES)[tuple(TABLES).index("invitations") + 1 :],
-}
-"""The tables of each seal. Their order is part of the format of backups.
+_SELF_CHECKED = ("orders", "endings", "contents")
 
-The last release checks the first three seals against the tables that it knows, so newer ones have their own.
-"""
+
+def _list_seals() -> dict[str, tuple[str, ...]]:
+    """Return the tables of each seal. Their order is part of the format of backups.
+
+    The last release checks its seals against the tables that it knows, so newer tables have the fourth.
+    """
+    seals: dict[str, tuple[str, ...]] = {
+        "backup_seal": ("jobs", "notes", "calls", "files", "named", "progress")
+    }
+    for plugin in PLUGINS:
+        for seal, tables in plugin.SEALS.items():
+            seals[seal] = (*seals.get(seal, ()), *tables)
+    covered = set(_SELF_CHECKED).union(*seals.values())
+    return {**seals, "fourth_seal": tuple(table for table in TABLES if table not in covered)}
+
+
+_SEALS = _list_seals()
 
 _JOB_BLOBS = {"orders": "ended IS NULL", "endings": "ended IS NOT NULL AND deleted = 0"}
 """The tables of programs and results, and the jobs that must have a row in each."""

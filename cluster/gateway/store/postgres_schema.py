@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from cluster.gateway.store import schema
-from cluster.gateway.store.schema import Table
+from cluster.gateway.store.table import Table
 
 RUNTIME_TABLES = {
     "gateways": Table(

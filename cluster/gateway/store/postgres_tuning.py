@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from cluster.gateway.store.engine import Execute
 from cluster.gateway.store.postgres_connection import Lock, PostgresConnection
+from cluster.gateway.store.schema import TABLES
 from cluster.migrations.store.postgres import list_leftovers
 
-_KEYLESS_TABLES = ("javacluster", "progress", "exercise_key", "lti_key")
+_KEYLESS_TABLES = ("javacluster", *(name for name, table in TABLES.items() if table.is_single_row))
 """Tables of one row. Under logical replication, they can be changed only with a replica identity."""
 
 _INDEXES = {"javacluster_row": "javacluster (cluster)", "progress_row": "progress (life)"}

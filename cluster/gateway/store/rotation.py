@@ -27,7 +27,10 @@ DIFFERENT = 3
 
 
 def identify_store(backup: Path) -> bytes | None:
-    """Return the link key, which a store keeps through restores and moves; None if there is none to read."""
+    """Return the link key, which a store keeps through restores and moves; None if there is none to read.
+
+    The key is in a table of `cluster.teaching`, which this file can't ask: it runs without the package.
+    """
     try:
         with closing(sqlite3.connect(f"{backup.absolute().as_uri()}?immutable=1", uri=True)) as database:
             database.execute("PRAGMA trusted_schema = OFF")

@@ -13,6 +13,7 @@ from cluster.config import GatewaySettings
 from cluster.errors import StorageError
 from cluster.gateway.store.clock_offset import Moment
 from cluster.gateway.store.engine import Topic, WriteRefused
+from cluster.gateway.store.schema import refuse_missing_parts
 from cluster.gateway.store.statements import (
     Parameters,
     Query,
@@ -122,6 +123,8 @@ class SqliteEngine:
                     f"{self._name}: written by a newer release (format {found}, this one knows {LEVEL}): "
                     "use that release, or restore a backup from before the update"
                 )
+            names = {name for (name,) in self.execute("SELECT name FROM sqlite_master")}
+            refuse_missing_parts(self._name, names.__contains__)
             migrate(self.execute)
 
     @contextmanager

@@ -11,16 +11,15 @@ from pathlib import Path
 import msgspec
 
 from cluster.gateway.store.backup import open_read_only
+from cluster.gateway.store.schema import JOB_TABLES, TABLES
 from cluster.gateway.store.sqlite import FILE
 from cluster.gateway.store.tables import has_data, quote, read_tables
 
 BACKUP_RECORD = "scheduled-backup.json"
 """The file that each scheduled backup writes (`roles/backup`, `cluster.node.daily_backups`)."""
 
-_TRANSIENT = frozenset(
-    {"jobs", "orders", "endings", "notes", "calls", "files", "contents", "named", "progress", "lti_nonces"}
-)
-"""The tables of jobs, uploads and launches, whose rows expire, or change with each start of the gateway."""
+_TRANSIENT = frozenset({*JOB_TABLES, *(name for name, table in TABLES.items() if table.is_transient)})
+"""Jobs and uploads expire too."""
 
 
 class BackupRecord(msgspec.Struct, frozen=True):
@@ -46,7 +45,7 @@ def read_backup_record(state: Path) -> BackupRecord | None:
 
 
 def has_new_work(state: Path, backup: Path) -> bool:
-    """Return whether a SQLite store's exercises or courses differ from a backup's, or can't be compared."""
+    """Return whether a SQLite store's lasting rows differ from a backup's, or can't be compared."""
     try:
         with closing(open_read_only(state / FILE)) as store, closing(open_read_only(backup)) as copy:
             saved = read_tables(copy.execute)

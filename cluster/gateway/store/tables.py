@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from cluster.config import GatewaySettings
+from cluster.gateway.store.schema import PLUGINS, TABLES
 from cluster.gateway.store.sqlite import SqliteEngine
 
 Query = Callable[[str], Any]
@@ -18,24 +19,34 @@ Query = Callable[[str], Any]
 Tables = Mapping[str, Mapping[str, str]]
 """SQLite's type of each column, by table. A table follows those that it refers to."""
 
-_GENERATED = frozenset({"progress", "exercise_key", "lti_key", "lti_nonces"})
-"""The tables that a gateway fills although nobody has stored anything."""
+_GENERATED = frozenset(name for name, table in TABLES.items() if table.is_generated)
+
+_COUNTED: list[str] = [table for plugin in PLUGINS for table in plugin.COUNTED]
 
 
 class Contents(NamedTuple):
-    """The numbers of a store's records; `damage` describes those that fail their checksums."""
+    """The numbers of a store's records.
+
+    Attributes:
+        further: the numbers of rows in the tables that plugins count; empty if all are 0.
+        damage: describes the records that fail their checksums.
+    """
 
     pending: int
     ended: int
     uploads: int
-    exercises: int = 0
-    attempts: int = 0
+    further: tuple[tuple[str, int], ...] = ()
     damage: str = ""
 
     def describe(self) -> str:
-        """Return the numbers; those of exercises only if there are any."""
+        """Return the numbers as a phrase."""
         jobs = f"{self.pending} pending jobs, {self.ended} ended jobs, {self.uploads} uploads"
-        return f"{jobs}, {self.exercises} exercises, {self.attempts} attempts" if self.exercises else jobs
+        return jobs + "".join(f", {number} {table}" for table, number in self.further)
+
+    def to_json(self) -> dict[str, int | str]:
+        """Return the fields of `--json`, which also has the numbers that are 0."""
+        jobs = {"pending": self.pending, "ended": self.ended, "uploads": self.uploads}
+        return {**jobs, **dict.fromkeys(_COUNTED, 0), **dict(self.further), "damage": self.damage}
 
 
 def read_tables(query: Query) -> Tables:
@@ -83,8 +94,9 @@ def count_contents(database: sqlite3.Connection) -> Contents:
         return database.execute(query).fetchone()[0] if table in tables else 0
 
     total, ended = database.execute("SELECT count(*), count(ended) FROM jobs WHERE deleted = 0").fetchone()
+    further = {table: count_rows(table) for table in _COUNTED}
     return Contents(
-        total - ended, ended, count_rows("files"), count_rows("exercises"), count_rows("attempts")
+        total - ended, ended, count_rows("files"), tuple(further.items()) if any(further.values()) else ()
     )
 
 

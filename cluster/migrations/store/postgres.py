@@ -6,8 +6,9 @@ import re
 
 from cluster.errors import StorageError, UpdateIncomplete
 from cluster.gateway.store.postgres_schema import TABLES, translate
+from cluster.gateway.store.schema import refuse_missing_parts
 from cluster.migrations.store import last_release, steps
-from cluster.migrations.store.steps import Catalog, Execute
+from cluster.migrations.store.catalog import Catalog, Execute
 from cluster.version import LEVEL
 
 _HAS_TABLES = "SELECT 1 FROM pg_class WHERE oid = to_regclass('javacluster')"
@@ -26,13 +27,11 @@ _LIVE_OLDER_GATEWAYS = (
     " ORDER BY node"
 )
 
-_SINCE_0_5_0 = "courses, members, offerings, grade_changes, outcomes, drafts, regrades"
-
 _OBSOLETE_INDEXES = ("tallies_by_version", "later_kinds_by_version")
 """They prevent heap-only updates, so each update visits all row versions that a backup keeps alive."""
 
 _FENCES = {"gateways": "level >= {}", "tallies": "kind <> 'commit' OR size >= {}"}
-"""Conditions that a release below some level violates with each new lease, and each change of exercises."""
+"""Conditions that a release below some level violates with each new lease or change by an extension."""
 
 _UNLESS_BUSY = (
     "DO $$ BEGIN SET LOCAL lock_timeout = '500ms'; {};"
@@ -57,6 +56,7 @@ def read_format(execute: Execute, cluster: str) -> int:
             f"the database of jobs is of a newer release (format {found}, this one knows {LEVEL}): "
             "update this gateway"
         )
+    refuse_missing_parts("the database of jobs", lambda name: bool(execute(_RELATIONS, ([name],)).fetchall()))
     return int(found)
 
 
@@ -70,9 +70,9 @@ def migrate(execute: Execute, cluster: str) -> None:
     """Create or migrate the tables, in the caller's transaction, which holds the lock of the whole store."""
     found = read_format(execute, cluster)
     is_new = not found
-    if not is_new and ("students", "is_stale") not in _read_catalog(execute).columns:
-        # A dump of release 0.4.0 may have replaced the other tables, and the students to whom these refer.
-        execute(f"DROP TABLE IF EXISTS {_SINCE_0_5_0}")
+    if not is_new:
+        for plugin in steps.PLUGINS:
+            plugin.prepare_postgres(execute, _read_catalog(execute))
     steps.migrate(execute, TABLES, _read_catalog(execute), translate)
     _add_foreign_keys(execute)
     if is_new:
@@ -134,7 +134,8 @@ def _lock_out_earlier_releases(execute: Execute) -> None:
             f"gateway {', '.join(nodes)} uses the database of jobs with a release before "
             f"0.{last_release.FORMAT}: update with all nodes stopped (docs/operate/update.md)"
         )
-    execute(f"DROP FUNCTION IF EXISTS {', '.join(steps.UNUSED_TRIGGERS)} CASCADE")
+    for name in steps.UNUSED_TRIGGERS:
+        execute(f"DROP FUNCTION IF EXISTS {name} CASCADE")
     for table, column in steps.UNUSED_COLUMNS:
         execute(f"ALTER TABLE {table} DROP IF EXISTS {column}")
     reset_format(execute, last_release.FORMAT)

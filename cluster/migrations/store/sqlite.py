@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from cluster.gateway.store.schema import APPLICATION, TABLES
 from cluster.migrations.store import last_release, steps
-from cluster.migrations.store.steps import Catalog, Execute
+from cluster.migrations.store.catalog import Catalog, Execute
 
 _COLUMNS = (
     "SELECT tables.name, columns.name FROM sqlite_master AS tables"
@@ -41,6 +41,7 @@ def raise_format(execute: Execute, number: int) -> None:
 
 def prepare_copy(execute: Execute, number: int) -> None:
     """Let a new store take the rows of an unmigrated database of this format, and be migrated later."""
-    execute("ALTER TABLE exercises ADD COLUMN late_rules BLOB")
+    for plugin in steps.PLUGINS:
+        plugin.prepare_copy(execute)
     execute(f"DROP INDEX {steps.MARK}")
     execute(f"PRAGMA user_version = {max(number, _FIRST_FORMAT_OF_COPIES)}")

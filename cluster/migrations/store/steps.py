@@ -2,72 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
-from typing import Any, NamedTuple
+from collections.abc import Callable, Iterator, Mapping
 
-import msgspec
+from cluster.extensions import load_plugins
+from cluster.gateway.store.table import Table
+from cluster.migrations.store.catalog import Catalog, Execute
 
-from cluster.gateway.store.schema import Table
+PLUGINS = load_plugins("migrations")
+"""The modules of the parts that have tables of their own. Each module has these names:
 
-Execute = Callable[..., Any]
-"""See `Engine.execute`."""
+* `STEPS`: its conversions of rows.
+* `UNUSED_COLUMNS`, `UNUSED_TRIGGERS`: what only earlier releases used. A column is a table and a name.
+* `prepare_postgres(execute, catalog)`: runs before the missing tables are created in an existing database.
+* `prepare_copy(execute)`: lets a new SQLite store take the rows of a database that is not migrated yet.
+"""
 
-UNUSED_COLUMNS = (("exercises", "late_rules"), ("students", "is_corrected"))
-"""Columns of the releases up to 0.10.0. They remain in SQLite files, and so in backups."""
-
-UNUSED_TRIGGERS = (
-    "mark_result",
-    "mark_rules",
-    "keep_corrected_grade",
-    "keep_pinned_version",
-    "delete_offerings",
-    "delete_grade_changes",
-    "delete_outcomes",
-    "delete_drafts",
-    "delete_regrades",
-)
-"""Triggers of the releases up to 0.10.0, which a migration drops."""
-
-_RESAVE_S = 30
-
-
-class Catalog(NamedTuple):
-    """A store's schema: its columns as pairs of a table and a name, and the names of its indexes."""
-
-    columns: Collection[tuple[str, str]]
-    indexes: Collection[str]
+UNUSED_COLUMNS: list[tuple[str, str]] = [column for plugin in PLUGINS for column in plugin.UNUSED_COLUMNS]
+UNUSED_TRIGGERS: list[str] = [name for plugin in PLUGINS for name in plugin.UNUSED_TRIGGERS]
 
 
 def _add_progress(execute: Execute, _found: Catalog) -> None:
     execute("INSERT INTO progress SELECT -1, 0 WHERE NOT EXISTS (SELECT 1 FROM progress)")
 
 
-def _merge_late_rules(execute: Execute, found: Catalog) -> None:
-    """Releases 0.5.0 to 0.10.0 kept the late period apart, because 0.4.0 dropped it from `rules`."""
-    if ("exercises", "late_rules") not in found.columns:
-        return
-    rows = execute("SELECT id, rules, late_rules FROM exercises WHERE late_rules IS NOT NULL").fetchall()
-    for exercise, rules, late in rows:
-        merged = msgspec.json.encode(msgspec.json.decode(rules) | msgspec.json.decode(late))
-        execute("UPDATE exercises SET rules = ?, late_rules = NULL WHERE id = ?", (merged, exercise))
-
-
-def _compare_drafts(execute: Execute, _found: Catalog) -> None:
-    """Release 0.5.0 compared no draft with its attempt. Its page saved a draft again after submitting it."""
-    execute(
-        "UPDATE drafts SET compared = saved, is_submitted = CASE WHEN EXISTS (SELECT 1 FROM attempts"
-        " WHERE attempts.student = drafts.student AND created >= saved - ?) THEN 1 ELSE 0 END"
-        " WHERE compared IS NULL OR compared <> saved",
-        (_RESAVE_S,),
-    )
-
-
-def _clear_timeouts(execute: Execute, _found: Catalog) -> None:
-    """Release 0.9.0 finished an attempt without clearing the timeout that 0.10.0 had reported."""
-    execute("UPDATE attempts SET timeout_location = NULL WHERE due IS NULL AND timeout_location IS NOT NULL")
-
-
-STEPS = (_add_progress, _merge_late_rules, _compare_drafts, _clear_timeouts)
+STEPS = (_add_progress, *(step for plugin in PLUGINS for step in plugin.STEPS))
 """Each migration runs all of them, in this order. A step gets the catalog from before the migration."""
 
 MARK = f"migrated_{len(STEPS)}"

@@ -1,1 +1,1 @@
-"""The queries of the job store's tables for exercises. `gateway.store.schema` defines the tables."""
+"""The queries of the job store's tables for exercises. `schema` defines the tables."""

@@ -16,11 +16,11 @@ from typing import NamedTuple
 
 import attrs
 
-from cluster.gateway.store.backup import RESTORED
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
+from cluster.teaching.exercise_server.store.schema import RESTORED
 
 LINE_ITEMS_MAX = 20
 """Activities of one course through which a student opens the same exercise."""

@@ -1,0 +1,67 @@
+"""What teaching adds to `javacluster keys`, whose module describes these names."""
+
+from __future__ import annotations
+
+from collections import Counter
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from cluster.cli.json_output import json_option
+from cluster.cli.store_options import load_gateway, store_options
+
+if TYPE_CHECKING:
+    from cluster.gateway.store.store import JobStore
+
+PURGED = ("exercises", "courses", "drafts")
+
+
+def purge(store: JobStore, tenant: str) -> Counter[str]:
+    """Delete a batch of a tenant's exercises, courses or drafts."""
+    from cluster.teaching.exercise_server.store.purge import purge_exercises  # slow to import
+
+    return purge_exercises(store, tenant)
+
+
+def warn_of_last_token(name: str) -> None:
+    """Say how the links of a tenant without a token can work again."""
+    click.echo(
+        f"warning: {name} has no token left, so the links of its students and teachers stop working. "
+        f"A new token or `javacluster keys transfer --from {name} --to TENANT` brings them back",
+        err=True,
+    )
+
+
+@click.command()
+@store_options
+@click.option("--to", "target", metavar="TENANT", help="Give the data to this tenant, which has a token.")
+@click.option(
+    "--from",
+    "source",
+    metavar="TENANT",
+    default="",
+    help="Take the data of this tenant, whose tokens are revoked.  [default: data stored without a token]",
+)
+@click.option("--suffix", default="", metavar="TEXT", help="Add this to names that the new owner has too.")
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+@json_option
+def transfer(
+    config: Path | None, directory: Path, target: str | None, source: str, suffix: str, *, yes: bool
+) -> None:
+    """List exercises that no token reaches, or give them to a tenant.
+
+    Without --to, it changes nothing. With --to, the tenant gets the exercises and courses with their grades,
+    drafts and uploads in one transaction, and their links work again. Run it on a gateway's host; the gateway
+    may be running.
+    """
+    from cluster.cli.transfer import run_transfer  # slow to import
+
+    if target is None and (source or suffix):
+        raise click.UsageError("--from and --suffix need --to")
+    if not (source + suffix).isprintable():
+        raise click.UsageError("--from and --suffix must have only printable characters")
+    run_transfer(load_gateway(config, directory), source, target, suffix, yes=yes)
+
+
+COMMANDS = (transfer,)

@@ -1,0 +1,32 @@
+"""Teaching's tables, for `cluster.gateway.store.schema`, which describes these names.
+
+The store has the tables whether or not the gateway serves exercises.
+"""
+
+from __future__ import annotations
+
+from sqlite3 import Connection
+
+from cluster.teaching.exercise_server.store.schema import RESTORED, TABLES
+
+__all__ = ["COUNTED", "IRREPLACEABLE", "SEALS", "TABLES", "mark_restored"]
+
+SEALS = {
+    "backup_seal": (
+        *("exercise_key", "exercises", "versions", "students", "attempts", "submissions"),
+        *("lti_key", "lti_nonces", "grades"),
+    ),
+    "later_seal": ("courses", "members", "offerings", "grade_changes", "outcomes", "drafts", "regrades"),
+    "third_seal": ("folder_drafts", "invitations"),
+}
+"""These lists are those of the last release, and must not change."""
+
+COUNTED = ("exercises", "attempts")
+
+IRREPLACEABLE = ("exercises",)
+
+
+def mark_restored(copy: Connection) -> None:
+    """Have the gateway compare its grades with those of the learning platforms."""
+    if copy.execute("SELECT 1 FROM sqlite_master WHERE name = 'lti_key'").fetchall():
+        copy.execute("INSERT OR IGNORE INTO lti_nonces SELECT ?, 1e12 FROM lti_key", (RESTORED,))
