@@ -24,7 +24,7 @@ from tests.hosts.replicated import (
     wait_until_whole,
 )
 from tests.hosts.traffic import GIVE_UP_S, PORT, Address
-from tests.support.store.store_load import survive
+from tests.support.teaching.store_load import survive
 
 CURL_S = 5
 STORED_JOB_S = 45

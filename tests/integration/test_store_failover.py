@@ -9,7 +9,7 @@ from tests.support.core.simulated_cluster import simulated_cluster
 from tests.support.network.ports import free_base_port
 from tests.support.releases import LAST, RELEASES, ROOT, source_of
 from tests.support.store.postgres import needed, running
-from tests.support.store.store_load import survive
+from tests.support.teaching.store_load import survive
 from tests.support.waiting import eventually
 
 pytestmark = needed

@@ -24,7 +24,7 @@ from tests.support.core.simulated_cluster import simulated_cluster
 from tests.support.releases import RELEASES, ROOT, source_of
 from tests.support.store import postgres
 from tests.support.store.database_proxy import proxied
-from tests.support.store.store_load import Client, Student, call, find_token, open_exam, run_stored_job
+from tests.support.teaching.store_load import Client, Student, call, find_token, open_exam, run_stored_job
 
 BASE_PORT = 23400
 CLIENTS = 32

@@ -9,7 +9,7 @@ from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
-from cluster.gateway.store.postgres_exercises import ExercisesEngine
+from cluster.gateway.store.postgres_extension import ExercisesEngine
 from cluster.gateway.store.postgres_notifications import Listener
 from cluster.gateway.store.postgres_reads import LookupEngine, SessionPool, SnapshotEngine
 

@@ -55,7 +55,7 @@ def transfer(
     drafts and uploads in one transaction, and their links work again. Run it on a gateway's host; the gateway
     may be running.
     """
-    from cluster.cli.transfer import run_transfer  # slow to import
+    from cluster.teaching.cli.transfer import run_transfer  # slow to import
 
     if target is None and (source or suffix):
         raise click.UsageError("--from and --suffix need --to")

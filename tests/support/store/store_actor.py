@@ -13,7 +13,7 @@ from cluster.config import GatewaySettings
 from cluster.gateway.store import records
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
-from cluster.gateway.store.postgres_exercises import ExercisesEngine
+from cluster.gateway.store.postgres_extension import ExercisesEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
 from cluster.wire.jobs import JobResult, Program, Source, Verdict

@@ -24,11 +24,11 @@ from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.store.quota import RESERVE_SHARE
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from tests.support.store.job_store import add, claim, ended, ending, hash_of, job, perform
-from tests.support.store.lane_world import LaneWorld
 from tests.support.store.postgres import needed
 from tests.support.store.postgres_store import lanes_fixture  # noqa: F401 (fixture)
 from tests.support.teaching.exercise_world import describe_publication
 from tests.support.teaching.gradebook_world import build_numbered_version
+from tests.support.teaching.lane_world import LaneWorld
 from tests.support.teaching.readers import attach_readers
 
 pytestmark = [pytest.mark.exhaustive, needed]

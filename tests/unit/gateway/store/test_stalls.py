@@ -23,11 +23,11 @@ from cluster.teaching.api.exercises import Rules
 from cluster.teaching.exercise_server.store import exercises
 from tests.support.store.database_proxy import proxied
 from tests.support.store.job_store import add, add_one, claim, job
-from tests.support.store.lane_world import LaneWorld
 from tests.support.store.postgres import needed, pooled, pooler_needed
 from tests.support.store.postgres_store import lanes_fixture  # noqa: F401 (fixture)
 from tests.support.store.replication import DEADLINE_S, replication_fixture  # noqa: F401 (fixture)
 from tests.support.teaching.exercise_world import FILES
+from tests.support.teaching.lane_world import LaneWorld
 
 pytestmark = [pytest.mark.exhaustive, needed]
 

@@ -4,8 +4,8 @@ import pytest
 
 from twisted.logger import capturedLogs, formatEvent
 
-from tests.support.gateway.changing_gateway import world_fixture  # noqa: F401 (fixture)
 from tests.support.store.postgres_store import server_fixture  # noqa: F401 (fixture)
+from tests.support.teaching.changing_gateway import world_fixture  # noqa: F401 (fixture)
 from tests.support.teaching.lti_world import LtiWorld
 
 pytestmark = pytest.mark.exhaustive

@@ -8,9 +8,9 @@ from cluster.errors import StorageError
 from cluster.gateway.store import uploads
 from cluster.gateway.store.tables import list_current_tables
 from cluster.teaching.exercise_server.store import courses, exercises
-from tests.support.gateway.changing_gateway import world_fixture  # noqa: F401 (fixture)
 from tests.support.store.job_store import hash_of
 from tests.support.store.postgres_store import server_fixture  # noqa: F401 (fixture)
+from tests.support.teaching.changing_gateway import world_fixture  # noqa: F401 (fixture)
 
 pytestmark = pytest.mark.exhaustive
 
