@@ -21,9 +21,9 @@ from cluster.teaching.scoring.published.version import PublicFile
 from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, View, resize
 from tests.browser.proxy import MANUAL
+from tests.support.folders import made
 from tests.support.teaching.exercise_world import build_version
 from tests.support.teaching.faulty_versions import ASSIGNMENT, BOUNDARY, write_suite
-from tests.support.teaching.grading_files import made
 
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()

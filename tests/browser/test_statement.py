@@ -17,8 +17,8 @@ from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link
 from tests.browser.pages import ExercisePage, list_errors, resize
 from tests.browser.students import Class
+from tests.support.folders import made
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.grading_files import made
 
 ROOT = Path(__file__).parents[2]
 STATEMENT = r"""# Bank

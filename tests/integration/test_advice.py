@@ -13,9 +13,9 @@ from cluster.client import Client
 from cluster.projects.resolver import COMMAND_VARIABLE
 from cluster.teaching.api.exercises import Enrolment, RulesAsked, StudentProgram
 from cluster.teaching.client.exercises import Link, StudentClient
+from tests.support.folders import made
 from tests.support.projects.checkstyle import needs_checkstyle
 from tests.support.teaching.advice import FARE, JUNIT, MONEY, PRINT, PROBLEMS, READ, method, program, unit
-from tests.support.teaching.grading_files import made
 
 QUICK = {"locale of outputs", "given class with tests", "file for Run"}
 

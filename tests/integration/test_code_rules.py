@@ -4,7 +4,7 @@ import pytest
 
 from cluster.client import Client
 from cluster.errors import ConfigError
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 TEST = """package shop; import org.junit.jupiter.api.*;

@@ -10,7 +10,7 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from cluster.teaching.client.exercises import Link
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOLUTION = """public class Main {
     public static void main(String[] a) { System.out.print(twice(new java.util.Scanner(System.in).nextInt())); }

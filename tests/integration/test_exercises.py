@@ -12,8 +12,8 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
+from tests.support.folders import made
 from tests.support.names import make_unique_name
-from tests.support.teaching.grading_files import made
 
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()

@@ -13,7 +13,7 @@ import pytest
 from cluster.client import Client
 from tests.integration.course.submissions import STUDENTS, WORTH, write_course
 from tests.integration.live import Live, live_cluster
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 pytestmark = pytest.mark.lengthy
 

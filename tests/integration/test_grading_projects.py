@@ -14,9 +14,9 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.projects import resolver
 from tests.releases.differential.release import start_release
+from tests.support.folders import made
 from tests.support.projects.maven import offline_maven
 from tests.support.releases import RELEASES, source_of
-from tests.support.teaching.grading_files import made
 
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""

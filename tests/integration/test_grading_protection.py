@@ -12,7 +12,7 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.scoring.published.trial import Trial
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 HEADER = """import java.util.*; import org.junit.jupiter.api.*;
 import static org.junit.jupiter.api.Assertions.*;

@@ -9,7 +9,8 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.teaching.scoring.points.gate import Doubtful
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 PAIR = {"1.in": "20\n", "1.out": "30\n"}

@@ -12,7 +12,7 @@ import pytest
 
 from cluster.client import Client
 from tests.integration.live import Live, eventually
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 ROOT = Path(__file__).parents[2]
 

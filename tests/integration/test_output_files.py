@@ -8,7 +8,7 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 

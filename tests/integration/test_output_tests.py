@@ -10,7 +10,7 @@ from cluster.errors import ConfigError
 from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.scoring.feedback import feedback
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 

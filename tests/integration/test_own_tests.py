@@ -11,10 +11,10 @@ from cluster.cli import main
 from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.scoring.points.responses import ProgramOutcome
+from tests.support.folders import made
 from tests.support.names import make_unique_name
 from tests.support.programs.submissions import JUNIT4
 from tests.support.teaching.faulty_versions import ASSIGNMENT, BOUNDARY, NEGATIVE, SOLUTION, write_suite
-from tests.support.teaching.grading_files import made
 
 PARAMETERS = """import org.junit.jupiter.params.*; import org.junit.jupiter.params.provider.*;
     import org.junit.jupiter.api.*; import static org.junit.jupiter.api.Assertions.*;""".replace("\n", "")

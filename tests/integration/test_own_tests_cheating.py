@@ -8,9 +8,9 @@ as an ordinary program beside each version.
 import pytest
 
 from cluster.client import Client
+from tests.support.folders import made
 from tests.support.programs.submissions import JUNIT5
 from tests.support.teaching.faulty_versions import SOLUTION, write_suite
-from tests.support.teaching.grading_files import made
 
 FAULTY = (
     SOLUTION.replace(">=", ">")

@@ -12,7 +12,7 @@ from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.points.gate import Doubtful
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LIMITS = "limits: {wall_s: 60, compile_s: 60}\n"
 NAMES = """import java.util.*;

@@ -6,8 +6,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.support.folders import made
 from tests.support.projects.jars import make_jar
-from tests.support.teaching.grading_files import made
 
 MAIN = """package app; public class Main {
     static String read(String name) throws Exception {

@@ -8,7 +8,7 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.templates import read_template
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 pytestmark = pytest.mark.lengthy
 

@@ -11,10 +11,10 @@ from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.teaching.scoring.model.part import FINDINGS_MAX
+from tests.support.folders import made
 from tests.support.names import make_unique_name
 from tests.support.projects.checkstyle import configuration, module, needs_checkstyle, plugin, pom
 from tests.support.projects.maven import offline_maven
-from tests.support.teaching.grading_files import made
 
 pytestmark = needs_checkstyle
 

@@ -14,8 +14,8 @@ from cluster.errors import Unavailable
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
 from cluster.teaching.cli.exercises import submit as command
 from cluster.teaching.client.exercises import Link, StudentClient
+from tests.support.folders import made
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.grading_files import made
 
 RIGHT = """public class Main { public static void main(String[] a) {
     System.out.print(2 * new java.util.Scanner(System.in).nextInt()); } }"""

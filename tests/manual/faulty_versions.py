@@ -21,8 +21,8 @@ from pathlib import Path
 
 from cluster.client import Client, token_of_environment
 from cluster.tools.bench.plain import JUNIT_5
+from tests.support.folders import made
 from tests.support.programs.submissions import JUNIT5
-from tests.support.teaching.grading_files import made
 
 VERSIONS = 10
 FAST_JVM = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx256m")

@@ -7,7 +7,7 @@ from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionR
 from cluster.teaching.scoring.model.assignment import ANY_FILE, Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOURCE = "class Kiln { java.io.PrintWriter out; }"
 

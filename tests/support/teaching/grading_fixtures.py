@@ -11,7 +11,7 @@ from click.testing import CliRunner
 from cluster.cli import main
 from cluster.client import Client
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 from tests.support.teaching.grading_gateway import GradingGateway, serving
 from tests.support.teaching.problem_packages import write
 

@@ -12,7 +12,7 @@ from cluster.projects.model import read_project
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.cli.assignment_files import announce_assignment
 from tests.support.clients.cli import Gateway, invoke, set_response
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 FILES = {
     "A.java": 'public class A { B b; Object[] o = {new File("a.txt"), new File("data")}; }',

@@ -12,7 +12,7 @@ from cluster.cli.data_finder import find_data
 from cluster.cli.data_selection import FoundData, Selection
 from cluster.source.path_texts import find_path_texts
 from tests.support.clients.cli import Gateway, invoke, set_response
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 FILES = ("a.txt", "day1.txt", "day2.txt", "data/b.csv", "data/deep/c.csv", "p/words.txt", "größe 1.txt")
 REWRITES = 'new FileWriter("a.txt"); new FileReader("a.txt");'

@@ -10,7 +10,8 @@ from cluster.cli import main
 from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.local.diagnosis import Finding, Status
 from tests.support.clients.command_tree import list_commands, select_with_option
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 

@@ -7,8 +7,8 @@ from cluster.projects.build import read_checkstyle_settings
 from cluster.projects.checkstyle import MAIN, TEST
 from cluster.projects.dependencies import Dependency, DependencyError
 from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationReader, normalize_location
+from tests.support.folders import made
 from tests.support.projects.checkstyle import plugin, pom
-from tests.support.teaching.grading_files import made
 
 GROOVY = "plugins { id 'checkstyle' }\n"
 

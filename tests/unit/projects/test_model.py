@@ -11,7 +11,7 @@ from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import find_project_folder, read_project
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import UNNAMED
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LAYOUTS = json.loads(
     (Path(__file__).parents[2] / "support/projects/project_layouts.json").read_text(encoding="utf-8")

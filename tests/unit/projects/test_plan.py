@@ -20,7 +20,7 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps.build_options import read_builds
 from cluster.teaching.assignments.steps.excluded_tests import select_tests
 from cluster.teaching.scoring.points.rubric import build_items
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 LAYOUTS = json.loads(
     (Path(__file__).parents[2] / "support/projects/project_layouts.json").read_text(encoding="utf-8")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.projects.build import read_build_settings
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 def plugin(name, configuration="", rest=""):

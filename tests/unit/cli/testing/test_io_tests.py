@@ -13,7 +13,7 @@ from cluster.client.errors import Unfinished
 from cluster.errors import ConfigError
 from cluster.projects.model import read_project
 from cluster.wire.jobs import Verdict
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOURCES = {"Kiln.java": "class Kiln { }"}
 PAIR = {"1.in": "20", "1.out": "30"}

@@ -11,8 +11,8 @@ from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.published.version import encode_version
+from tests.support.folders import made
 from tests.support.teaching.exercise_world import PLAN
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.problem_packages import icpc, write
 
 SECRET = PLAN + b"for teachers"

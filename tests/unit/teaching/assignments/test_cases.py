@@ -16,7 +16,7 @@ from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
 from cluster.teaching.scoring.tasks.requests import Requests
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOLUTION = {"solution/Kiln.java": 'class Kiln { String file = "table.in"; }'}
 PAIR = {"1.in": "20", "1.out": "30"}

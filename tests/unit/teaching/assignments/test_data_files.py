@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 def read(folder, code, paths, **files):

@@ -9,7 +9,8 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Role
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 
 
 def test_each_file_gets_a_role(tmp_path: Path) -> None:

@@ -4,7 +4,8 @@ import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Role
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 
 FILES = {
     "BankTest.java": TEST,

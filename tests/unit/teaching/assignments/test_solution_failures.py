@@ -4,8 +4,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, STUB, TESTS
-from tests.support.teaching.grading_files import made
 
 
 def test_publish_names_the_tests_that_the_solution_fails(url, tmp_path):

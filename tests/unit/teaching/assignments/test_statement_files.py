@@ -2,7 +2,7 @@
 
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import label_statement_files
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 def test_the_statement_and_its_images_are_not_listed_as_ignored(tmp_path):

@@ -3,7 +3,7 @@
 import pytest
 
 from cluster.client import Client
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 TESTS = "import org.junit.jupiter.api.Test; class Checks { @Test void pays() { Bank.sum(%s); } }"
 STUB = "class Bank { static int sum() { } }"

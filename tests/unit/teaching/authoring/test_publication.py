@@ -12,8 +12,8 @@ from cluster.client.sender import Sender
 from cluster.errors import ConfigError
 from cluster.teaching.authoring.publication import prepare_version
 from cluster.teaching.scoring.published.version import encode_version
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 
 TASK = {"BankTest.java": TESTS.replace("Checks", "BankTest")}
 

@@ -9,8 +9,9 @@ import pytest
 
 from cluster.client import Client
 from cluster.teaching.scoring.feedback import junit_xml
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
-from tests.support.teaching.grading_files import TEST, made, points
+from tests.support.teaching.grading_files import TEST, points
 from tests.support.teaching.grading_gateway import GradingGateway
 
 

@@ -4,8 +4,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, STUB, TESTS
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_reports import rows
 
 PAIR = {"1.in": "1", "1.out": "9"}

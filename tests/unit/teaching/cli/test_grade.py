@@ -12,7 +12,8 @@ import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 ROOT = Path(__file__).parents[3]

@@ -7,8 +7,8 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.migrations.exercise_versions import upgrade_rubric
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric
+from tests.support.folders import made
 from tests.support.teaching.grading_course import TESTS
-from tests.support.teaching.grading_files import made
 
 
 def build_rubric(folder, header="", is_protected=True, **policy):

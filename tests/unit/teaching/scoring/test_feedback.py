@@ -9,8 +9,8 @@ import attrs
 
 from cluster.teaching.scoring.feedback import feedback, feedback_html, junit_xml
 from cluster.teaching.scoring.points.grades import Test
+from tests.support.folders import made
 from tests.support.teaching.grading_course import HALF, TESTS
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_reports import ANN, grade
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.scheme import Launch
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 
 FILE = ".github/classroom/autograding.json"
 WORKFLOW = """

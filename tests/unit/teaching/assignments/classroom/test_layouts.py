@@ -6,7 +6,8 @@ import pytest
 
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 
 BANK = "public class Bank { }"
 

@@ -9,8 +9,8 @@ import pytest
 from cluster.client import Client
 from cluster.limits import MIB
 from cluster.projects import resolver
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF
-from tests.support.teaching.grading_files import made
 
 TEST = "src/test/java/BankTest.java"
 TESTS = 'class BankTest { Bank b; @Test void pays() { } @Tag("bonus") @Test void owes() { } }'

@@ -12,7 +12,7 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
 SOLUTION = {"solution/Tax.java": 'class Tax { File file = new File("level" + n + ".txt"); }'}

@@ -5,7 +5,7 @@ import pytest
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.steps.empty_submission import may_pass_without_code
 from cluster.teaching.scoring.points.responses import UnitResult
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOLUTION = "class Bank { }"
 USES_BANK = "@Test void pays() { new Bank(); }"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import ConfigError
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 
 
 @pytest.mark.parametrize(("java", "release"), [("{}", 21), ("{release: 11}", 11), ("{preview: true}", None)])

@@ -14,7 +14,7 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles, survey_submissions
 from cluster.teaching.scoring.points.trusted_classes import list_guarded
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 TEST = "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc.of(new Money(), Rows.due()); } }"
 PLAIN = {

@@ -2,8 +2,8 @@
 
 import pytest
 
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_reports import rows
 
 LISTS = {

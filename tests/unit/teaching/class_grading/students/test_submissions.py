@@ -11,8 +11,8 @@ from cluster.errors import JobError
 from cluster.teaching.class_grading.students.submissions import find_submissions, submissions_in
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.submission import Submission
+from tests.support.folders import made
 from tests.support.projects.zips import zip_bytes
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_submissions import BANK, MAIN, folder
 
 

@@ -8,7 +8,8 @@ from click.testing import CliRunner
 
 from cluster.cli import main
 from cluster.errors import Unavailable
-from tests.support.teaching.grading_files import TEST, made
+from tests.support.folders import made
+from tests.support.teaching.grading_files import TEST
 
 
 def read(teacher, *arguments, **keywords):

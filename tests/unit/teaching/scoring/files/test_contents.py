@@ -15,9 +15,9 @@ from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.scoring.files import contents, trees
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.files import File
+from tests.support.folders import made
 from tests.support.projects.zips import tar_bytes, zip_bytes
 from tests.support.teaching.grading_course import FULL, STUB, TESTS
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_submissions import BANK, MAIN, folder, read_zip
 
 

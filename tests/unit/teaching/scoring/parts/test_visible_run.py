@@ -15,8 +15,8 @@ from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
 from cluster.teaching.scoring.published.results import describe_grade
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
-from tests.support.teaching.grading_files import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
 WARNING = Compilation("Bank.java:1: warning: walnut\n")

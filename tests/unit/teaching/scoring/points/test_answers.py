@@ -8,9 +8,9 @@ import yaml
 from cluster.client import Client
 from cluster.teaching.scoring.model.doubts import apply_answers
 from cluster.teaching.scoring.points.gate import Doubtful
+from tests.support.folders import made
 from tests.support.teaching.advice import POM
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 
 SOLUTION = {"solution/Bank.java": FULL}
 OTHER = "class Other { @Test void pays() { } }"

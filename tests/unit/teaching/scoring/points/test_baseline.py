@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from cluster.errors import Unavailable
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, STUB, TESTS
-from tests.support.teaching.grading_files import made
 
 
 def test_an_empty_submission_may_time_out_only_if_no_provided_code_is_in_doubt(grade, gateway):

@@ -5,9 +5,9 @@ import pytest
 from cluster.client import Client
 from cluster.errors import ConfigError
 from cluster.teaching.scoring.published.version import encode_version
+from tests.support.folders import made
 from tests.support.projects.zips import zip_bytes
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 
 UNRESOLVED = {
     "build.gradle": 'dependencies {\n implementation "school:driver:1"\n}',

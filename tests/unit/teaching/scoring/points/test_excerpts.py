@@ -5,7 +5,7 @@ import pytest
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import hide_excerpts
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 TESTS = """import org.junit.jupiter.api.*; class CalcTest {
   static { TABLE.put(new Num(11), 121); }

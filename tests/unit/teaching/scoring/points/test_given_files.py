@@ -3,8 +3,8 @@
 import pytest
 
 from cluster.client import Client
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, STUB, TESTS
-from tests.support.teaching.grading_files import made
 
 PROJECT = {
     "pom.xml": "<project/>",

@@ -20,8 +20,8 @@ from cluster.teaching.scoring.points.scorer import grade_submission, score
 from cluster.teaching.scoring.points.withholding import find_mock_limit
 from cluster.teaching.scoring.tasks.result_cache import InMemory
 from cluster.wire.hints import Hint
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, TESTS
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.grading_gateway import GradingGateway
 
 

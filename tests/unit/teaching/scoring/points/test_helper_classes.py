@@ -12,7 +12,7 @@ from cluster.teaching.scoring.points.helper_classes import (
 from cluster.teaching.scoring.points.protection import create_policy
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.visible_part import find_visible_part
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 SOLUTION = "class Calc { Money sum; }"
 FILES = {

@@ -8,8 +8,8 @@ from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.rubric import Rubric
+from tests.support.folders import made
 from tests.support.teaching.grading_course import TESTS
-from tests.support.teaching.grading_files import made
 
 
 def format_error(symbol, location="class Checks"):

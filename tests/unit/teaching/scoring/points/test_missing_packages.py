@@ -4,7 +4,7 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.missing_packages import doubt_missing_packages
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 KILN = "public class Kiln { int heat() { return 30; } }"
 

@@ -7,7 +7,7 @@ from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.points import rubric
 from cluster.teaching.scoring.points.overloads import check_overloads, match_overloads
 from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 def run(parameter, verdict, *tags):

@@ -23,8 +23,8 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, Un
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import score
 from cluster.teaching.scoring.tasks.result_cache import InMemory
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
-from tests.support.teaching.grading_files import made
 
 REFLECTS = f"{FULL} // reason api java.lang.Class.forName"
 TASK = {"Checks.java": TESTS, "solution/Bank.java": FULL}

@@ -13,7 +13,7 @@ from cluster.teaching.scoring.points.responses import Compilation, Diagnostic, P
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import score
 from cluster.wire.jobs import IGNORED_TEST_CODE
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 @pytest.fixture

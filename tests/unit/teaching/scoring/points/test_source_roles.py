@@ -7,8 +7,8 @@ import pytest
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, HALF, NOBODY_OWES, STUB, TESTS
-from tests.support.teaching.grading_files import made
 
 
 @pytest.mark.parametrize("folder", ["", "src/", "src/main/java/"])

@@ -10,7 +10,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.verdicts import score_units
 from cluster.teaching.scoring.points.weights import check_weights
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 TEST = 'class Checks { @ParameterizedTest @Tag("points=2") void pays(int sum) { } }'
 PRAIRIELEARN = {"Checks.java": f'@Tag("maxpoints=8") {TEST}'}

@@ -5,7 +5,7 @@ import pytest
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.violations import doubt_forbidden, list_blocking, widen
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 STUB = {"on_forbidden": "stub"}
 

@@ -13,8 +13,8 @@ from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission, score_unsealed
 from cluster.teaching.scoring.published.results import Stage, describe_stages
 from cluster.teaching.scoring.published.version import create_version, encode_version
+from tests.support.folders import made
 from tests.support.teaching.grading_course import TESTS
-from tests.support.teaching.grading_files import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
 SEALED = "hidden: [owes]\nsealed: true\n"

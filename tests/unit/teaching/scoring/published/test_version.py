@@ -15,8 +15,8 @@ from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
 from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from tests.support.folders import made
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.grading_files import made
 from tests.support.teaching.problem_packages import icpc, write
 
 TEST = "class %s { @org.junit.jupiter.api.Test void runs() { new Bank(); new Oracle(); } }"

@@ -10,7 +10,7 @@ from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.data_access import restrict_stored_data, settle_by_names
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 READS = 'Files.readString(Path.of("due.txt"));'
 

@@ -1,6 +1,6 @@
 """The doubts about a submission that may have lacked a data file."""
 
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 
 def test_pasted_answers_do_not_both_give_and_withhold_a_file(command, tmp_path):

@@ -13,9 +13,10 @@ from cluster.client import Client
 from cluster.errors import ConfigError, JobError, Unavailable
 from cluster.teaching.scoring.tasks import job_queue
 from cluster.teaching.scoring.tasks.result_cache import InMemory
+from tests.support.folders import made
 from tests.support.network.listeners import listening
 from tests.support.teaching.grading_course import HALF, NOBODY_OWES, TESTS
-from tests.support.teaching.grading_files import made, points
+from tests.support.teaching.grading_files import points
 from tests.support.teaching.grading_gateway import GradingGateway
 
 

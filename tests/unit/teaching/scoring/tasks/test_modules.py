@@ -13,7 +13,7 @@ from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 MAIN, TEST = "src/main/java/", "src/test/java/"
 JUNIT = "import org.junit.jupiter.api.Test;"

@@ -13,7 +13,7 @@ from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.source_roles import resolve_roles, survey_submissions
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
 from cluster.teaching.scoring.tasks.requests import Requests
-from tests.support.teaching.grading_files import made
+from tests.support.folders import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
 MAIN = "public static void main(String[] args) { }"

@@ -10,8 +10,9 @@ from cluster.client import Client
 from cluster.errors import StorageError
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Store
+from tests.support.folders import made
 from tests.support.teaching.grading_course import HALF, TESTS
-from tests.support.teaching.grading_files import made, points
+from tests.support.teaching.grading_files import points
 from tests.support.teaching.grading_gateway import GradingGateway
 
 

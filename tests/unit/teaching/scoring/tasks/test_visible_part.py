@@ -17,8 +17,8 @@ from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcom
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
 from cluster.teaching.scoring.tasks.data_access import settle_by_names
+from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
-from tests.support.teaching.grading_files import made
 
 
 def test_the_visible_job_lacks_hidden_tests_with_their_helpers_and_data(grade, gateway):

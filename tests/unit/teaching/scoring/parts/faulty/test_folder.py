@@ -5,8 +5,8 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.model.assignment import Role
+from tests.support.folders import made
 from tests.support.teaching.faulty_versions import ASSIGNMENT, BOUNDARY, SOLUTION, write_suite
-from tests.support.teaching.grading_files import made
 
 TESTS = {"PriceTest.java": write_suite(BOUNDARY)}
 

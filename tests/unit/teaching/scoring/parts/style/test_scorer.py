@@ -24,8 +24,8 @@ from cluster.teaching.scoring.points.responses import Accepted, JobFailure, Prog
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.tasks.job_queue import JobQueue
 from cluster.teaching.scoring.tasks.result_cache import InMemory
+from tests.support.folders import made
 from tests.support.projects.checkstyle import configuration, module, plugin, pom
-from tests.support.teaching.grading_files import made
 
 LIMITS = LimitsInfo(10, 5, 256 * MIB, MIB, 64, 64 * MIB, 10)
 JDKS = tuple(Runtime("java", each, (1,), 1) for each in ("17.0.1", "21.0.1"))
