@@ -8,13 +8,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-from frontend.bundle import build, build_or_warn, bundle_packages
+from frontend.bundle import PAGE_PACKAGES, build, build_or_warn, bundle_packages
 from frontend.packages import HERE, LOCK, BuildError, cache_directory, fetch, install, locked_packages
 
 MODULES = HERE / "node_modules"
 SOURCES = (
-    "cluster/gateway/pages",
-    "cluster/teaching/exercise_server/pages",
+    *(f"cluster/{package}/pages" for package in PAGE_PACKAGES),
     "frontend/libraries.js",
     "frontend/katex.js",
     "frontend/dagre.js",

@@ -26,7 +26,12 @@ from frontend.pages import bundle_pages
 OUTPUT = HERE.parent / "cluster" / "gateway" / "pages" / "bundle"
 LICENCES = "licences.txt"
 ENTRIES = (HERE / "libraries.js", HERE / "katex.js", HERE / "dagre.js")
-PAGE_PACKAGES = ("gateway", "teaching/exercise_server")
+PAGE_PACKAGES = tuple(
+    package
+    for package in ("gateway", "teaching/exercise_server")
+    if (HERE.parent / "cluster" / package).is_dir()
+)
+"""The packages of `cluster` that have pages and routes. A source tree may lack teaching."""
 TARGETS = "safari16.4,firefox115,chrome117"
 
 _KATEX_STYLES = (

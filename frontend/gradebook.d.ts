@@ -13,7 +13,7 @@ interface Place {
   opensOther?: boolean;
 }
 
-type TeacherGateway = import("../cluster/teaching/exercise_server/pages/requests.js").ExerciseGateway;
+type TeacherGateway = import("./requests.js").ExerciseGateway;
 
 interface TeacherScreen {
   title: string;
@@ -29,7 +29,7 @@ interface TeacherPage {
   root: HTMLElement;
   gateway: TeacherGateway;
   /** Absent with a teacher's link. */
-  owner?: import("../cluster/teaching/exercise_server/pages/owner.js").Owner;
+  owner?: import("./owner.js").Owner;
   view: TeacherView;
   createEditor(parent: HTMLElement, hooks: EditorHooks): Editor;
   /** Show another screen; with `replace`, without a new entry in the browser's history. */

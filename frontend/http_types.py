@@ -19,11 +19,12 @@ from cluster.config import GatewaySettings
 from cluster.gateway.routes.openapi import document
 from cluster.gateway.routes.route import Route
 from cluster.limits import HIGHEST
+from frontend.bundle import PAGE_PACKAGES
 from frontend.packages import HERE, BuildError
 
 OUTPUT = HERE / "http.d.ts"
 
-_ROUTE_PACKAGES = ("cluster.gateway.routes", "cluster.teaching.exercise_server.routes")
+_ROUTE_PACKAGES = [f"cluster.{package.replace('/', '.')}.routes" for package in PAGE_PACKAGES]
 _BANNER = "// Generated from /openapi.json by `python -m frontend lint`. Do not edit."
 _GENERATOR = "json-schema-to-typescript/dist/src/cli.js"
 _OPTIONS = ("--unreachableDefinitions", "--no-additionalProperties", "--ignoreMinAndMaxItems")
@@ -100,6 +101,6 @@ def _list_always_sent(node: object) -> Iterator[tuple[str, list[str]]]:
 
 def _refuse_duplicates(generated: set[str]) -> None:
     """TypeScript would merge two interfaces of one name, and so accept fields that the gateway lacks."""
-    for file in {*HERE.glob("*.d.ts")} - {OUTPUT}:
+    for file in {*HERE.glob("*.d.ts"), *HERE.parent.glob("cluster/**/pages/*.d.ts")} - {OUTPUT}:
         if names := generated.intersection(_DECLARATION.findall(file.read_text(encoding="utf-8"))):
             raise BuildError(f"{file}: remove {', '.join(sorted(names))}, which {OUTPUT.name} declares")

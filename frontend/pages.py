@@ -35,6 +35,8 @@ def bundle_pages(directory: Path, libraries: Mapping[str, str], bundle: Callable
     sheets = {file.name: add_light_colours(bundle(file.name)) for file in sorted(directory.glob("*.css"))}
     scripts: dict[str, str] = {}
     for name in (*ON_DEMAND, *ENTRIES):
+        if not (directory / name).exists():  # one of teaching's, in a tree without that folder
+            continue
         finished = {**libraries, **scripts}
         script = bundle(name, *(f"--external:./{other}" for other in finished))
         script = _add_digests(script, finished)

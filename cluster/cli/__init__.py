@@ -33,7 +33,7 @@ from cluster.errors import (
     MissingCluster,
     Unavailable,
 )
-from cluster.ids import Role
+from cluster.extensions import load_plugins
 from cluster.version import PROTOCOL_VERSION, __version__
 
 EXIT_STATUS: tuple[tuple[type[ClusterError], int], ...] = (
@@ -60,31 +60,16 @@ class _Entry(NamedTuple):
 
 
 HELP_SECTIONS = {
-    "Run and grade programs": {
+    "Run programs": {
         "run": _Entry("cluster.cli.run", "Compile and run Java source files on the cluster."),
         "test": _Entry("cluster.cli.testing.command", "Run the tests of a project on the cluster."),
-        "grade": _Entry(
-            "cluster.teaching.cli.grade", "Grade submissions with the tests in the folder ASSIGNMENT."
-        ),
         "runtimes": _Entry("cluster.cli.status", "Show the JDKs and libraries that programs can use."),
         "mcp": _Entry("cluster.cli.mcp", "Let an assistant run Java on the cluster."),
     },
-    "Publish and solve exercises": {
-        "new": _Entry("cluster.teaching.cli.new", "Write a small exercise that you can change and publish."),
-        "publish": _Entry(
-            "cluster.teaching.cli.exercises.publish",
-            "Publish ASSIGNMENT as an exercise, so that students get their result at once.",
-        ),
-        "exercises": _Entry("cluster.teaching.cli.exercises.teacher", "Manage published exercises."),
-        "courses": _Entry(
-            "cluster.teaching.cli.exercises.courses",
-            "Manage courses: the students and the exercises of a term.",
-        ),
-        "submit": _Entry(
-            "cluster.teaching.cli.exercises.submit",
-            "Submit the project in FOLDER, one source or an archive to the exercise at LINK, and "
-            "print the result.",
-        ),
+    **{
+        title: {name: _Entry(*entry) for name, entry in commands.items()}
+        for plugin in load_plugins("commands")
+        for title, commands in plugin.HELP_SECTIONS.items()
     },
     "Manage a cluster on this host": {
         "up": _Entry("cluster.cli.up", "Start a cluster on this host.", LINUX),
@@ -362,6 +347,7 @@ def node(config: Path) -> None:
     from twisted.internet.error import ReactorNotRunning
     from twisted.python.failure import Failure
 
+    from cluster.ids import Role
     from cluster.node.process import start
 
     if settings.gateway.mcp and settings.me.role is Role.GATEWAY and importlib.util.find_spec("mcp"):

@@ -9,29 +9,24 @@ from pathlib import Path
 import click
 
 from cluster.cli.systems import LINUX, system
+from cluster.extensions import load_plugins
 
 DIRECTORY = Path(".javacluster")
 """The default of `--directory`."""
 
-SEARCHING_COMMANDS = frozenset(
-    {
-        *("run", "test", "grade", "publish", "runtimes", "status", "logs", "start", "backup", "voters"),
-        *(f"exercises {name}" for name in ("list", "open", "links", "students", "export", "draft")),
-        *(f"exercises {name}" for name in ("change", "reopen")),
-        *(f"courses {name}" for name in ("list", "open", "links", "grades", "add", "copy")),
-        *(f"courses {name}" for name in ("readmit", "unarchive")),
-    }
-)
+SEARCHING_COMMANDS = {"run", "test", "runtimes", "status", "logs", "start", "backup", "voters"}
 """The commands that may use a parent folder's cluster.
 
-Those that stop or delete something must not: `close` and `archive` stop submissions, and `regrade` and
-`adopt` replace grades for good. `up`, `doctor` and `mcp` need no cluster in the current folder, so a search
-would change their meaning.
+Those that stop or delete something must not. `up`, `doctor` and `mcp` need no cluster in the current folder,
+so a search would change their meaning.
 """
+
+for _plugin in load_plugins("commands"):
+    SEARCHING_COMMANDS |= _plugin.SEARCHING_COMMANDS
 
 
 def name_command(ctx: click.Context) -> str:
-    """Return the words that select a command, such as `exercises list`."""
+    """Return the words that select a command, such as `keys list`."""
     return f"{name_command(ctx.parent)} {ctx.command.name}".lstrip() if ctx.parent else ""
 
 

@@ -6,19 +6,16 @@ import click
 
 from cluster.config import NodeConfig
 from cluster.config.json_schema import format_schema, generate_schema
-from cluster.config.section import Section
-from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.extensions import load_plugins
 
-_CLASSES: dict[str, type[Section]] = {FILE: Settings, "node.yml": NodeConfig}
+_RENDERERS = {"node.yml": lambda: format_schema(generate_schema(NodeConfig, "node.yml"))}
 
-
-def render_schema(file: str) -> bytes:
-    """Return the schema of `assignment.yml` or `node.yml`."""
-    return format_schema(generate_schema(_CLASSES[file], file, has_bare_texts=file == FILE))
+for _plugin in load_plugins("schema"):
+    _RENDERERS = _plugin.RENDERERS | _RENDERERS
 
 
 @click.command()
-@click.argument("file", type=click.Choice([*_CLASSES]))
+@click.argument("file", type=click.Choice([*_RENDERERS]))
 def schema(file: str) -> None:
     """Print the JSON Schema of assignment.yml or node.yml.
 
@@ -26,4 +23,4 @@ def schema(file: str) -> None:
     schema beside the YAML file, and name it there in a comment, such as
     `# yaml-language-server: $schema=./.node.schema.json`.
     """
-    click.echo(render_schema(file), nl=False)
+    click.echo(_RENDERERS[file](), nl=False)

@@ -10,6 +10,7 @@ import click
 
 from cluster.cli.cluster_search import name_command
 from cluster.cli.help_examples import write_examples
+from cluster.extensions import load_plugins
 
 SIMILARITY_MIN = 0.7
 """Of a mistyped name, as `difflib` measures it. Two swapped letters of four have 0.75."""
@@ -21,20 +22,15 @@ SYNONYMS = {
     "serve": ("up",),
     "ps": ("status",),
     "exec": ("run",),
-    "exercises grades": ("exercises students",),
-    "exercises create": ("new", "publish"),
-    "courses students": ("courses grades",),
 }
-"""Words of other tools or of the twin group, with the commands that do their work, in order."""
+"""Words of other tools, with the commands that do their work, in order."""
 
-NEVER_SUGGESTED = frozenset(
-    {
-        *("restore", "keys purge"),
-        *(f"exercises {name}" for name in ("change", "regrade", "draft", "erase", "delete")),
-        *(f"courses {name}" for name in ("add", "adopt", "drop", "readmit", "erase", "remove", "delete")),
-    }
-)
-"""The commands that can change or delete stored grades. People accept a suggestion without thought."""
+NEVER_SUGGESTED = {"restore", "keys purge"}
+"""The commands that can change or delete stored data. People accept a suggestion without thought."""
+
+for _plugin in load_plugins("commands"):
+    SYNONYMS |= _plugin.SYNONYMS
+    NEVER_SUGGESTED |= _plugin.NEVER_SUGGESTED
 
 OPTION_ADVICE = {
     "--timeout": ("--limit", "To limit the time, pass --limit wall_s=SECONDS."),

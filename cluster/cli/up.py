@@ -19,6 +19,7 @@ from cluster.client.owner import find_owner_token
 from cluster.config import config_of, load, poor_number
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError, EnvironmentFault
+from cluster.extensions import load_plugins
 from cluster.host_resources import measure_host_memory
 from cluster.java.host.libraries import list_missing_packages
 from cluster.java.host.library_advice import NO_JUNIT, build_junit_command, needs_junit_download
@@ -272,8 +273,10 @@ def _print_next_steps(cluster: LocalCluster, example: Path | None) -> None:
     width = max(map(len, steps))
     click.echo(f"\nWrite Java in the playground:  {cluster.gateway_url}/")
     token = find_owner_token(cluster.gateway_url)
-    if token and cluster.layout.settings.get("gateway.exercises", True) and not _prints_to_journal():
-        click.echo(f"Teach (keep this link secret): {cluster.gateway_url}/teach#{token}")
+    if token and not _prints_to_journal():
+        for plugin in load_plugins("up"):
+            for line in plugin.list_owner_links(cluster.layout.settings, cluster.gateway_url, token):
+                click.echo(line)
     click.echo(f"Watch the cluster:             {cluster.gateway_url}/dashboard")
     click.echo("Or use the terminal:")
     if os.environ.get(GATEWAY_VARIABLE):

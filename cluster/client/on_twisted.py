@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Coroutine, Sequence
+from collections.abc import Callable, Coroutine
 from functools import partial, wraps
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar, cast
+from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from treq.client import HTTPClient
 from twisted.internet.defer import CancelledError, Deferred
@@ -39,18 +39,13 @@ from cluster.client.calls import (
 from cluster.client.encoding import ANSWER_MAX, decode_response
 from cluster.client.errors import NO_RESPONSE, Response, Unreachable
 from cluster.client.owner import authorize
+from cluster.client.plugins import TwistedClientMethods
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
 from cluster.client.sender import Sender
 from cluster.client.twisted_dialogue import TwistedDialogue
 from cluster.client.twisted_proxy import EnvironmentAgent
 from cluster.errors import ClusterError, RemoteProtocolError
 from cluster.response_body import read_body
-
-if TYPE_CHECKING:
-    from cluster.teaching.assignments.folder import Assignment
-    from cluster.teaching.scoring.model.submission import Submission
-    from cluster.teaching.scoring.points.grades import Grade
-    from cluster.teaching.scoring.tasks.result_cache import Kept
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -77,12 +72,12 @@ def _deferred(
 
     @wraps(operation)
     def start(self: TwistedClient, /, *arguments: P.args, **keywords: P.kwargs) -> Deferred[T]:
-        return _start_cancellable(partial(self._send, operation(self._calls, *arguments, **keywords)))
+        return self._start_cancellable(partial(self._send, operation(self._calls, *arguments, **keywords)))
 
     return start
 
 
-class TwistedClient:
+class TwistedClient(TwistedClientMethods):
     """A client for programs that use Twisted. Its methods are like those of `Client`, but return Deferreds.
 
     `jobs` fires with one `JobList` of all pages. `connect` fires with an object whose `receive` fires with
@@ -145,47 +140,10 @@ class TwistedClient:
     runtimes = _deferred(Calls.runtimes)
     cluster = _deferred(Calls.cluster)
 
-    def grade(
-        self,
-        assignment: str | Path | Assignment,
-        submissions: str | Path | Sequence[str | Path | Submission],
-        told: Callable[[Grade], object] | None = None,
-        *,
-        kept: Kept | None = None,
-    ) -> Deferred[list[Grade]]:
-        """Grade submissions; see `session.Client.grade`. Files are read in a thread of the reactor's pool.
-
-        Args:
-            told: called with each result as soon as it is known.
-        """
-        return _start_cancellable(
-            lambda is_cancelled: self._grade((assignment, submissions, kept), told, is_cancelled)
-        )
-
     def close(self) -> Deferred[None]:
         """Close the idle connections."""
         closed: Deferred[None] = self._pool.closeCachedConnections()
         return closed
-
-    async def _grade(
-        self,
-        given: tuple[Any, Any, Kept | None],
-        on_grade: Callable[[Grade], object] | None,
-        is_cancelled: IsCancelled,
-    ) -> list[Grade]:
-        from cluster.teaching.class_grading.grader import grading_steps
-        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
-
-        grades: list[Grade] = []
-        for step in (loop := StepLoop(grading_steps(*given))):
-            if isinstance(step, Grade):
-                grades.append(step)
-                if on_grade is not None:
-                    on_grade(step)
-            else:
-                with loop.catch_error():
-                    loop.result = await self._perform(step, is_cancelled)
-        return grades
 
     async def _perform(self, step: Send[Any] | Pause | Work | Interact, is_cancelled: IsCancelled) -> Any:
         if isinstance(step, Pause):
@@ -267,21 +225,21 @@ class TwistedClient:
             # The request may have arrived; its `Idempotency-Key` prevents a second run.
             raise Unreachable(url, str(error)) from error
 
+    @staticmethod
+    def _start_cancellable(work: Callable[[IsCancelled], Coroutine[Deferred[Any], Any, T]]) -> Deferred[T]:
+        """Start a coroutine whose Deferred can be cancelled; `work` gets a function that tells if it was.
 
-def _start_cancellable(work: Callable[[IsCancelled], Coroutine[Deferred[Any], Any, T]]) -> Deferred[T]:
-    """Start a coroutine whose Deferred can be cancelled; `work` gets a function that returns whether it was.
+        The error of a cancelled request depends on the state of the connection, and mostly looks like that of
+        a gateway that went down.
+        """
+        cancelled = False
 
-    The error of a cancelled request depends on the state of the connection, and mostly looks like that of a
-    gateway that went down.
-    """
-    cancelled = False
+        def cancel(_outer: Deferred[T]) -> None:
+            nonlocal cancelled
+            cancelled = True
+            running.cancel()
 
-    def cancel(_outer: Deferred[T]) -> None:
-        nonlocal cancelled
-        cancelled = True
-        running.cancel()
-
-    outer: Deferred[T] = Deferred(cancel)
-    running = Deferred.fromCoroutine(work(lambda: cancelled))
-    running.addBoth(lambda result: None if outer.called else outer.callback(result))
-    return outer
+        outer: Deferred[T] = Deferred(cancel)
+        running = Deferred.fromCoroutine(work(lambda: cancelled))
+        running.addBoth(lambda result: None if outer.called else outer.callback(result))
+        return outer

@@ -21,24 +21,18 @@ from cluster.api.schemas import (
     Uploaded,
     UploadUsage,
 )
-from cluster.api.steps import Interact, Pause, Send, StepLoop, Work
+from cluster.api.steps import Interact, Pause, Send, Work
 from cluster.client.calls import PATIENCE_S, Calls, JobFilter
 from cluster.client.encoding import BatchedProgram, ClusterView, ProgramParts
+from cluster.client.plugins import ClientMethods
 from cluster.client.retry import LONG_RETRY, Gateways, Retry
 from cluster.client.sender import Sender
 
 if TYPE_CHECKING:
     from cluster.client.dialogue import Dialogue
-    from cluster.teaching.assignments.folder import Assignment
-    from cluster.teaching.client.courses import Courses
-    from cluster.teaching.client.exercises import Exercises
-    from cluster.teaching.scoring.model.submission import Submission
-    from cluster.teaching.scoring.points.grades import Grade
-    from cluster.teaching.scoring.published.version import Version
-    from cluster.teaching.scoring.tasks.result_cache import Kept
 
 
-class Client:
+class Client(ClientMethods):
     """A blocking client of one gateway, or of several gateways of one cluster.
 
     The client retries with exponential backoff after status 429 or 503, a proxy's 502, a truncated response
@@ -208,100 +202,8 @@ class Client:
         """Return the cluster's nodes and leader, as the gateway sees them."""
         return self._send(self._calls.cluster())
 
-    def grade(
-        self,
-        assignment: str | Path | Assignment,
-        submissions: str | Path | Sequence[str | Path | Submission],
-        *,
-        kept: Kept | None = None,
-    ) -> Iterator[Grade]:
-        """Grade submissions, and yield each grade as soon as it is known.
-
-        Each grade has `name`, `points` and `tests`.
-
-        Args:
-            assignment: a folder with tests. See docs/teach/exports.md.
-            submissions: files, folders, zip files, or the export of a learning platform.
-            kept: results of earlier gradings, which are not computed again.
-
-        Raises:
-            ConfigError: the assignment can't be used.
-            JobError: there are no submissions, or the gateway refuses all requests.
-            Unavailable: no gateway responds for a long time.
-        """
-        from cluster.teaching.class_grading.grader import grading_steps
-        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
-
-        for step in (loop := StepLoop(grading_steps(assignment, submissions, kept))):
-            if isinstance(step, Grade):
-                yield step
-            else:
-                with loop.catch_error():
-                    loop.result = self._perform(step)
-
-    @property
-    def exercises(self) -> Exercises:
-        """The tenant's published exercises."""
-        from cluster.teaching.client.exercises import Exercises  # other calls don't need it
-
-        return Exercises(self._send, self._calls)
-
-    @property
-    def courses(self) -> Courses:
-        """The tenant's courses."""
-        from cluster.teaching.client.courses import Courses  # other calls don't need it
-
-        return Courses(self._send, self._calls)
-
-    def prepare_exercise(
-        self,
-        assignment: str | Path,
-        *,
-        shown: Sequence[str] = (),
-        protected: bool = True,
-        on_read: Callable[[Assignment], None] | None = None,
-        on_verified: Callable[[Grade], None] | None = None,
-    ) -> tuple[Version, list[str]]:
-        """Verify an assignment; return a version for `exercises.publish`, and warnings.
-
-        Args:
-            shown: patterns of further files that students see.
-            protected: protect the unit tests, even if assignment.yml does not.
-            on_read: gets the assignment before any of its files is sent.
-            on_verified: gets the grade of the solution, as for `advise_time_limit`.
-
-        Raises:
-            ConfigError: as for `grade`; also if the solution loses points, or the starter code earns more
-                than half. An exercise whose files are too large for the gateway is refused before any upload.
-        """
-        from cluster.teaching.authoring.publication import prepare_version  # other calls don't need it
-
-        version, warnings = prepare_version(
-            Path(assignment),
-            self.grade,
-            shown=shown,
-            protected=protected,
-            on_read=on_read,
-            on_verified=on_verified,
-        )
-        self.exercises.check_size(version)  # now with the solution's outputs
-        return version, warnings
-
-    def advise_time_limit(self, solution: Grade) -> list[str]:
-        """Return sentences on what an endless loop costs, and on a `cpu_s` that fits the solution's grade.
-
-        The solution's unit tests may run again, to verify that limit.
-        """
-        from cluster.teaching.assignments.time_limit import advise_time_limit
-        from cluster.teaching.scoring.points.grades import Grade  # other calls don't need these modules
-
-        for step in (loop := StepLoop(advise_time_limit(solution))):
-            assert not isinstance(step, Grade)  # noqa: S101 (for the type checker: it grades nothing)
-            with loop.catch_error():
-                loop.result = self._perform(step)
-        return loop.value
-
     def _perform(self, step: Send[Any] | Pause | Work | Interact) -> Any:
+        """Perform one step of a long operation that a plugin adds, such as grading."""
         if isinstance(step, Pause):
             return self._sender.sleep(step.seconds)
         if isinstance(step, Work):

@@ -1,38 +1,13 @@
-"""Selects the extensions of a gateway by its settings, and imports only those."""
+"""Selects the extensions of a gateway by its settings."""
 
 from __future__ import annotations
 
-from functools import partial
 from typing import Any
 
 from cluster.config import GatewaySettings
-from cluster.gateway.extension import Extension, ExtensionFactory
-
-_EXERCISE_PATHS = (
-    "/v1/exercises",
-    "/v1/authoring",
-    "/v1/courses",
-    "/v1/student",
-    "/v1/teacher",
-    "/exercises",
-    "/courses",
-    "/teach",
-    "/lti",
-)
-
-
-class DisabledExercises(Extension):
-    """Names the setting in the responses to the paths of exercises."""
-
-    disabled_paths = dict.fromkeys(
-        _EXERCISE_PATHS, "this gateway serves no exercises: its setting `gateway.exercises` is false"
-    )
+from cluster.extensions import load_plugins
+from cluster.gateway.extension import ExtensionFactory
 
 
 def select_extensions(settings: GatewaySettings, reactor: Any) -> list[ExtensionFactory]:
-    if not settings.exercises:
-        return [lambda _context: DisabledExercises()]
-    from cluster.teaching.exercise_server.extension import Exercises
-    from cluster.teaching.exercise_server.lti.http_client import create_fetch
-
-    return [partial(Exercises, fetch=create_fetch(reactor, settings.lti.platforms))]
+    return [plugin.select_extension(settings, reactor) for plugin in load_plugins("gateway")]

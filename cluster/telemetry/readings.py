@@ -19,7 +19,7 @@ from cluster.wire.load import Load
 _NOTHING: Mapping[str, str] = {}
 
 
-def _gauge(name: str, text: str, value: float, labels: Mapping[str, str] = _NOTHING) -> Reading:
+def gauge(name: str, text: str, value: float, labels: Mapping[str, str] = _NOTHING) -> Reading:
     return Reading(f"javacluster_{name}", text, "gauge", labels, value)
 
 
@@ -38,8 +38,8 @@ def readings_of(snapshot: NodeSnapshot) -> Iterator[Reading]:
 
 def loop_readings(lag_s: float, worst_s: float, events: Mapping[str, int]) -> Iterator[Reading]:
     """Yield how late the event loop's timers are, and the driver's counters of events."""
-    yield _gauge("loop_lag_seconds", "Delay of the latest timer of the event loop.", lag_s)
-    yield _gauge("loop_lag_worst_seconds", "Longest delay of a timer since this node started.", worst_s)
+    yield gauge("loop_lag_seconds", "Delay of the latest timer of the event loop.", lag_s)
+    yield gauge("loop_lag_worst_seconds", "Longest delay of a timer since this node started.", worst_s)
     for name, value in sorted(events.items()):
         yield _counter(
             "driver_events",
@@ -63,11 +63,11 @@ def traffic_readings(counts: Mapping[str, Mapping[str, int]]) -> Iterator[Readin
 
 def http_readings(connections: int, evicted: int, body_bytes: int) -> Iterator[Reading]:
     """Yield the HTTP port's open connections, evicted connections and bytes of request bodies."""
-    yield _gauge("http_connections", "Open HTTP connections.", connections)
+    yield gauge("http_connections", "Open HTTP connections.", connections)
     yield _counter(
         "http_evictions", "Idle HTTP connections that were closed to make room for others.", evicted
     )
-    yield _gauge("http_body_bytes", "Bytes of request bodies that arrive or wait for answers.", body_bytes)
+    yield gauge("http_body_bytes", "Bytes of request bodies that arrive or wait for answers.", body_bytes)
 
 
 _JAVA_COUNTERS = {
@@ -97,17 +97,17 @@ def java_readings(snapshot: Mapping[str, float]) -> Iterator[Reading]:
             text = "Compilers that were replaced, by reason."
             yield _counter("compiler_restarts", text, float(value), {"reason": _COMPILER_RESTARTS[name]})
         elif name == "waiting":
-            yield _gauge("pool_waiting", "JVMs that wait for a program.", float(value))
+            yield gauge("pool_waiting", "JVMs that wait for a program.", float(value))
         else:
-            yield _gauge(
+            yield gauge(
                 "java", "Other figures of compilers and JVMs, by `what`.", float(value), {"what": name}
             )
 
 
 def dialogue_readings(parked: int, memory_bytes: int, ended: Mapping[str, int]) -> Iterator[Reading]:
     """Yield a worker's interactive programs that hold no slot, and those that a limit has ended."""
-    yield _gauge("dialogues_parked", "Interactive programs that hold no slot.", parked)
-    yield _gauge("dialogues_parked_bytes", "Measured memory of the programs that hold no slot.", memory_bytes)
+    yield gauge("dialogues_parked", "Interactive programs that hold no slot.", parked)
+    yield gauge("dialogues_parked_bytes", "Measured memory of the programs that hold no slot.", memory_bytes)
     for limit, value in ended.items():
         text = "Interactive programs that were ended while they waited, by limit."
         yield _counter("dialogues_ended", text, value, {"limit": limit})
@@ -118,7 +118,7 @@ def access_readings(tokens: int, counters: Mapping[tuple[str, str], int]) -> Ite
 
     Only tenants in the gateway's token file are counted by name, so that they are few.
     """
-    yield _gauge("tokens", "Bearer tokens that this gateway accepts.", tokens)
+    yield gauge("tokens", "Bearer tokens that this gateway accepts.", tokens)
     for (tenant, result), value in sorted(counters.items()):
         text = "Requests by tenant: taken, limited by its rate, or refused without a valid token."
         yield _counter("tenant_requests", text, value, {"tenant": tenant, "result": result})
@@ -134,42 +134,42 @@ def callback_readings(results: Mapping[str, int]) -> Iterator[Reading]:
 def job_readings(pending: int, ended: int, size: int) -> Iterator[Reading]:
     """Yield the jobs that a gateway keeps on disk."""
     for state, number in (("pending", pending), ("ended", ended)):
-        yield _gauge("stored_jobs", "Jobs that this gateway stores.", number, {"state": state})
-    yield _gauge("stored_jobs_bytes", "Bytes of the jobs that this gateway stores.", size)
+        yield gauge("stored_jobs", "Jobs that this gateway stores.", number, {"state": state})
+    yield gauge("stored_jobs_bytes", "Bytes of the jobs that this gateway stores.", size)
 
 
 def store_readings(store: JobStoreStatus) -> Iterator[Reading]:
     """Yield the health and the backlog of a gateway's job store."""
-    yield _gauge("job_store_ok", "0 while this gateway can't store jobs.", store.ok)
+    yield gauge("job_store_ok", "0 while this gateway can't store jobs.", store.ok)
     text = "1 if several gateways share the job store, and so report the same backlog."
-    yield _gauge("job_store_shared", text, store.shared)
-    yield _gauge("backlog_jobs", "Stored jobs that wait or run.", store.backlog)
-    yield _gauge("backlog_oldest_seconds", "Age of the oldest stored job that waits or runs.", store.oldest_s)
+    yield gauge("job_store_shared", text, store.shared)
+    yield gauge("backlog_jobs", "Stored jobs that wait or run.", store.backlog)
+    yield gauge("backlog_oldest_seconds", "Age of the oldest stored job that waits or runs.", store.oldest_s)
     text = "1 if this gateway uses PostgreSQL, although its own SQLite file has data."
-    yield _gauge("job_store_unused_file", text, store.unused_file)
+    yield gauge("job_store_unused_file", text, store.unused_file)
     if (replication := store.replication) is not None:
         text = "Standby servers that are connected to the PostgreSQL database."
-        yield _gauge("job_store_standbys", text, replication.standbys)
+        yield gauge("job_store_standbys", text, replication.standbys)
         if replication.synchronous is not None:
             text = "Standby servers that confirm commits."
-            yield _gauge("job_store_synchronous_standbys", text, replication.synchronous)
+            yield gauge("job_store_synchronous_standbys", text, replication.synchronous)
         if replication.lag_bytes is not None:
             text = "Bytes of the log that the slowest standby server has not stored yet."
-            yield _gauge("job_store_standby_lag_bytes", text, replication.lag_bytes)
+            yield gauge("job_store_standby_lag_bytes", text, replication.lag_bytes)
     if (backup := store.backup) is not None:
-        yield _gauge("backup_overdue", "1 if this gateway's scheduled backup is overdue.", backup.overdue)
+        yield gauge("backup_overdue", "1 if this gateway's scheduled backup is overdue.", backup.overdue)
         if backup.age_s is not None:
-            yield _gauge("backup_age_seconds", "Age of the last complete scheduled backup.", backup.age_s)
+            yield gauge("backup_age_seconds", "Age of the last complete scheduled backup.", backup.age_s)
 
 
 def database_readings(database: DatabaseHealth) -> Iterator[Reading]:
     """Yield the health of a replicated database, and of each of its hosts."""
     text = "Standbys that the database should have, and that do not replicate."
-    yield _gauge("database_missing_standbys", text, max(0, database.expected_standbys - database.standbys))
+    yield gauge("database_missing_standbys", text, max(0, database.expected_standbys - database.standbys))
     text = "Hosts of the database that may still fail."
-    yield _gauge("database_tolerated_failures", text, database.tolerated_failures)
+    yield gauge("database_tolerated_failures", text, database.tolerated_failures)
     text = "1 while the database has a fault that belongs to no single host."
-    yield _gauge("database_degraded", text, bool(database.faults))
+    yield gauge("database_degraded", text, bool(database.faults))
     for host in database.hosts:
         yield from _database_host_readings(host)
 
@@ -177,10 +177,10 @@ def database_readings(database: DatabaseHealth) -> Iterator[Reading]:
 def _database_host_readings(host: DatabaseHostHealth) -> Iterator[Reading]:
     labels = {"host": host.name}
     text = "1 for the role of a database host."
-    yield _gauge("database_host_role", text, 1, labels | {"database_role": host.role})
+    yield gauge("database_host_role", text, 1, labels | {"database_role": host.role})
     text = "1 while a database host has a fault; `cause` is the first."
     cause = host.faults[0].cause if host.faults else ""
-    yield _gauge("database_host_degraded", text, bool(host.faults), labels | {"cause": cause})
+    yield gauge("database_host_degraded", text, bool(host.faults), labels | {"cause": cause})
     figures = (
         ("lag_bytes", "Bytes of the primary's log that a standby has not received.", host.lag_bytes),
         ("etcd_ok", "1 if a database host's etcd member belongs to a majority.", host.etcd_ok),
@@ -190,45 +190,25 @@ def _database_host_readings(host: DatabaseHostHealth) -> Iterator[Reading]:
     )
     for name, text, value in figures:
         if value is not None:
-            yield _gauge(f"database_host_{name}", text, value, labels)
+            yield gauge(f"database_host_{name}", text, value, labels)
 
 
 def disk_readings(free_bytes: int, size_bytes: int) -> Iterator[Reading]:
     """Yield the space on the disk of this node's state directory."""
-    yield _gauge("disk_free_bytes", "Free space on the disk of this node's state directory.", free_bytes)
-    yield _gauge(
+    yield gauge("disk_free_bytes", "Free space on the disk of this node's state directory.", free_bytes)
+    yield gauge(
         "disk_size_bytes", "Used and free space on the disk of this node's state directory.", size_bytes
     )
-
-
-def exercise_readings(
-    attempts: int, attempts_s: float, grades: int, grades_s: float, refused: int
-) -> Iterator[Reading]:
-    """Yield the attempts that wait for their results, and the grades that wait for their platforms."""
-    yield _gauge("attempts_waiting", "Submissions to exercises that have no result yet.", attempts)
-    yield _gauge("attempts_oldest_seconds", "Age of the oldest submission without a result.", attempts_s)
-    yield _gauge("grades_waiting", "Grades that have not reached their learning platform.", grades)
-    yield _gauge("grades_oldest_seconds", "Age of the oldest grade that waits.", grades_s)
-    yield _gauge("grades_refused", "Further grades, which their learning platform refuses.", refused)
-
-
-def quota_readings(share: float, held: Mapping[str, int]) -> Iterator[Reading]:
-    """Yield the use of the quota for exercises, with the bytes by tenant."""
-    text = "How full the quota for exercises is for the largest tenant. Students' work is stored up to 1.25."
-    yield _gauge("exercises_quota_ratio", text, share)
-    for tenant, size in sorted(held.items()) or [("", 0)]:
-        text = "Bytes of a tenant's exercises, with their attempts, drafts and courses."
-        yield _gauge("stored_exercises_bytes", text, size, {"tenant": tenant})
 
 
 def https_readings(certificate_begins: float, certificate_ends: float, reload_ok: bool) -> Iterator[Reading]:
     """Yield the state of a gateway's HTTPS certificate; both times are Unix times."""
     text = "When this gateway's HTTPS certificate became valid, in Unix time."
-    yield _gauge("https_certificate_begins_timestamp_seconds", text, certificate_begins)
+    yield gauge("https_certificate_begins_timestamp_seconds", text, certificate_begins)
     text = "When this gateway's HTTPS certificate expires, in Unix time."
-    yield _gauge("https_certificate_ends_timestamp_seconds", text, certificate_ends)
+    yield gauge("https_certificate_ends_timestamp_seconds", text, certificate_ends)
     text = "0 if the last reload of the HTTPS certificate failed, so that the previous one is in use."
-    yield _gauge("https_reload_ok", text, reload_ok)
+    yield gauge("https_reload_ok", text, reload_ok)
 
 
 def machine_readings(certificate_ends: float, weak_sandbox: bool | None) -> Iterator[Reading]:
@@ -237,31 +217,31 @@ def machine_readings(certificate_ends: float, weak_sandbox: bool | None) -> Iter
     `certificate_ends` is Unix time.
     """
     text = "When this node's certificate or its authority's expires, whichever is first, in Unix time."
-    yield _gauge("certificate_ends_timestamp_seconds", text, certificate_ends)
+    yield gauge("certificate_ends_timestamp_seconds", text, certificate_ends)
     if weak_sandbox is not None:
         text = "1 if programs run without namespaces or without a filter for system calls."
-        yield _gauge("sandbox_degraded", text, weak_sandbox)
+        yield gauge("sandbox_degraded", text, weak_sandbox)
 
 
 def _consensus(snapshot: NodeSnapshot) -> Iterator[Reading]:
     for state in State:
         text = "1 for the current state of this node."
-        yield _gauge("state", text, snapshot.state is state, {"state": state.value})
-    yield _gauge("epoch", "Epoch that this node leads or follows; 0 without a leader.", snapshot.epoch)
-    yield _gauge(
+        yield gauge("state", text, snapshot.state is state, {"state": state.value})
+    yield gauge("epoch", "Epoch that this node leads or follows; 0 without a leader.", snapshot.epoch)
+    yield gauge(
         "accepted_epoch",
         "Highest epoch that this node has promised or followed, as stored on disk.",
         snapshot.record.accepted,
     )
-    yield _gauge("may_vote", "1 if this node may vote.", snapshot.record.may_vote)
-    yield _gauge(
+    yield gauge("may_vote", "1 if this node may vote.", snapshot.record.may_vote)
+    yield gauge(
         "lease_seconds",
         "Time until this leader's lease ends; negative without a lease.",
         snapshot.leadership.lease_s,
     )
     text = "Boot number of this node, which rises with every start."
-    yield _gauge("boot", text, snapshot.record.boot)
-    yield _gauge(
+    yield gauge("boot", text, snapshot.record.boot)
+    yield gauge(
         "storage_ok", "0 while the node's state or a test file can't be written.", snapshot.storage_ok
     )
     yield _counter(
@@ -286,8 +266,8 @@ def _membership(snapshot: NodeSnapshot) -> Iterator[Reading]:
     statuses = [view.status for view in snapshot.membership.members if view.node != snapshot.me]
     for status in Status:
         text = "Other nodes by status, as this node sees them."
-        yield _gauge("members", text, statuses.count(status), {"status": status.value})
-    yield _gauge(
+        yield gauge("members", text, statuses.count(status), {"status": status.value})
+    yield gauge(
         "gossip_stretch",
         "Factor by which this node waits longer before it suspects others.",
         snapshot.membership.timeout_multiplier,
@@ -303,80 +283,78 @@ def _latency(latency: LatencySnapshot) -> Iterator[Reading]:
         labels = {"peer": str(link.peer)}
         if link.round_trip_s is not None:
             text = "Shortest round trip to a peer in the last seconds."
-            yield _gauge("round_trip_seconds", text, link.round_trip_s, labels)
+            yield gauge("round_trip_seconds", text, link.round_trip_s, labels)
         text = "Heartbeats and probes that a peer skipped in its replies."
         yield _counter("missed_acknowledgements", text, link.missed, labels)
-    yield _gauge("fsync_seconds", "Time of the last fsync in this node's state directory.", latency.fsync_s)
+    yield gauge("fsync_seconds", "Time of the last fsync in this node's state directory.", latency.fsync_s)
     yield _counter("pauses", "Times that this node stood still for the lease's duration.", latency.pauses)
     for subject in Subject:
         text = "1 while this node's links, disk or pauses are near their limit, or beyond it."
-        yield _gauge("slow", text, subject in latency.warnings, {"subject": subject.value})
+        yield gauge("slow", text, subject in latency.warnings, {"subject": subject.value})
 
 
 def _health(health: ClusterHealth) -> Iterator[Reading]:
     """Only gateways have these readings: on all nodes, their number would grow quadratically."""
     for condition in Condition:
         text = "1 for the condition of the cluster, as this gateway sees it."
-        yield _gauge("health", text, health.condition is condition, {"condition": condition.value})
-    yield _gauge("usable_slots", "Jobs that the cluster can run at the same time now.", health.usable_slots)
+        yield gauge("health", text, health.condition is condition, {"condition": condition.value})
+    yield gauge("usable_slots", "Jobs that the cluster can run at the same time now.", health.usable_slots)
     text = "Peers or workers that may still fail; in a replicated layout, also gateways or database hosts."
-    yield _gauge("tolerated_failures", text, health.tolerated_failures)
+    yield gauge("tolerated_failures", text, health.tolerated_failures)
     if health.database is not None:
         yield from database_readings(health.database)
     causes = Counter(cause for node in health.nodes.values() for cause in node.causes)
     for cause in Cause:
-        yield _gauge(
-            "faults", "Nodes that have a fault, by its cause.", causes[cause], {"cause": cause.value}
-        )
+        yield gauge("faults", "Nodes that have a fault, by its cause.", causes[cause], {"cause": cause.value})
     for node in health.nodes.values():
         member = {"member": str(node.node)}
-        yield _gauge("member_usable_slots", "Slots of a node that get jobs now.", node.usable_slots, member)
+        yield gauge("member_usable_slots", "Slots of a node that get jobs now.", node.usable_slots, member)
         text = "1 while a node has a fault that no operator has asked for; `cause` is the first."
         cause_label = {"cause": node.unexpected_faults[0].cause.value if node.unexpected_faults else ""}
-        yield _gauge("member_degraded", text, bool(node.unexpected_faults), member | cause_label)
+        yield gauge("member_degraded", text, bool(node.unexpected_faults), member | cause_label)
 
 
 def _load(load: Load) -> Iterator[Reading]:
     text = "This leader's long jobs: `running` or `waiting`."
-    yield _gauge("long_jobs", text, load.long_running, {"state": "running"})
-    yield _gauge("long_jobs", text, load.long_waiting, {"state": "waiting"})
+    yield gauge("long_jobs", text, load.long_running, {"state": "running"})
+    yield gauge("long_jobs", text, load.long_waiting, {"state": "waiting"})
     text = "Age of the oldest `short` or `long` job in this leader's queue, in whole seconds."
-    yield _gauge("queue_oldest_seconds", text, load.short_wait_s, {"length": "short"})
-    yield _gauge("queue_oldest_seconds", text, load.long_wait_s, {"length": "long"})
+    yield gauge("queue_oldest_seconds", text, load.short_wait_s, {"length": "short"})
+    yield gauge("queue_oldest_seconds", text, load.long_wait_s, {"length": "long"})
 
 
 def _work(snapshot: NodeSnapshot) -> Iterator[Reading]:
     work = snapshot.work
-    yield _gauge("channels", "Open TLS connections to other nodes.", work.channels)
+    yield gauge("channels", "Open TLS connections to other nodes.", work.channels)
     text = "Nodes refused because their role, cluster, list of peers or timing differs."
     yield _counter("hellos_refused", text, work.refused)
-    yield _gauge("held_frames", "Messages that this leader holds back while it has no lease.", work.held)
+    yield gauge("held_frames", "Messages that this leader holds back while it has no lease.", work.held)
     if work.executor is not None:
         executor = work.executor
-        yield _gauge("slots", "Jobs that this node can run at the same time.", executor.slots)
-        yield _gauge("slots_busy", "Jobs that this node runs now.", len(executor.running) - executor.parked)
-        yield _gauge("kept_results", "Results that this node stores until they are released.", executor.kept)
+        yield gauge("slots", "Jobs that this node can run at the same time.", executor.slots)
+        yield gauge("slots_busy", "Jobs that this node runs now.", len(executor.running) - executor.parked)
+        yield gauge("kept_results", "Results that this node stores until they are released.", executor.kept)
         yield _counter("runs_finished", "Jobs that this node finished.", executor.finished)
         yield _counter(
             "orders_fenced", "Jobs refused because they came from an older epoch.", executor.fenced
         )
     if work.scheduler is not None:
-        yield _gauge("queue", "Jobs that wait in this leader's queue.", work.scheduler.queued)
+        yield gauge("queue", "Jobs that wait in this leader's queue.", work.scheduler.queued)
         yield from _load(work.scheduler.load)
         text = "Workers that this leader has ejected, because they starved or failed jobs."
-        yield _gauge("workers_ejected", text, len(work.scheduler.ejections))
+        yield gauge("workers_ejected", text, len(work.scheduler.ejections))
         for name, value in work.scheduler.counters:
             yield _counter(
                 "dispatch_events", "Events of this leader's scheduler, by kind.", value, {"event": name}
             )
     if work.client_requests is not None:
         client_requests = work.client_requests
-        yield _gauge("requests_waiting", "Clients that wait for an answer.", client_requests.requests)
-        yield _gauge("dialogues", "Interactive programs of this gateway.", client_requests.dialogues)
+        yield gauge("requests_waiting", "Clients that wait for an answer.", client_requests.requests)
+        yield gauge("dialogues", "Interactive programs of this gateway.", client_requests.dialogues)
         text = "Interactive programs that restarted with a notice, as no replay was possible."
         yield _counter("dialogue_restarts", text, client_requests.restarts)
-        yield _gauge("cache_bytes", "Bytes of cached answers.", client_requests.cache.bytes)
-        yield _gauge("cache_entries", "Cached answers.", client_requests.cache.entries)
+        yield gauge("cache_bytes", "Bytes of cached answers.", client_requests.cache.bytes)
+        yield gauge("cache_entries", "Cached answers.", client_requests.cache.entries)
         for name in ("hits", "misses", "evictions"):
             value = getattr(client_requests.cache, name)
             yield _counter("cache_events", "Hits, misses and evictions of the cache.", value, {"event": name})

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import click
 
-from cluster.cli.schema import render_schema
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
+from cluster.teaching.plugin.schema import render_schema
 from cluster.teaching.scoring.model.settings import FILE
 from cluster.teaching.scoring.templates import KINDS, read_examples, read_template
 
@@ -47,7 +47,7 @@ def new(kind: str, folder: Path | None) -> None:
 def _add_schema(files: dict[str, bytes]) -> dict[str, bytes]:
     """Add the schema of assignment.yml for editors. The file is hidden, so it is no data of the tests."""
     comment = f"# yaml-language-server: $schema=./{_SCHEMA}\n".encode()
-    return {**files, FILE: comment + files[FILE], _SCHEMA: render_schema(FILE)}
+    return {**files, FILE: comment + files[FILE], _SCHEMA: render_schema()}
 
 
 def _select_missing(files: Mapping[str, bytes], folder: Path) -> dict[str, bytes]:

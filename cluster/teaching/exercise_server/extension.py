@@ -21,6 +21,7 @@ from cluster.teaching.api.gradebook import COURSES, OFFERS, TEACHER_LINKS
 from cluster.teaching.exercise_server.lti.http_client import Fetch
 from cluster.teaching.exercise_server.lti.sender import GRADE_WAITS
 from cluster.teaching.exercise_server.lti.service import Lti
+from cluster.teaching.exercise_server.metrics import exercise_readings, quota_readings
 from cluster.teaching.exercise_server.readers.pool import Readers
 from cluster.teaching.exercise_server.routes.acceptance_routes import AcceptanceRoutes
 from cluster.teaching.exercise_server.routes.authoring_routes import AuthoringRoutes
@@ -46,7 +47,6 @@ from cluster.teaching.exercise_server.service.students import DRAFTS, PROGRAMS, 
 from cluster.teaching.exercise_server.service.sweeper import Sweeper
 from cluster.teaching.exercise_server.service.teachers import Teachers
 from cluster.telemetry.metrics import Reading
-from cluster.telemetry.readings import exercise_readings, quota_readings
 
 _TEACHER_ROUTES = (
     *(TeacherRoutes, AuthoringRoutes, OwnerRoutes, FolderDraftRoutes, GradebookRoutes),

@@ -47,7 +47,7 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
 
 
 @pytest.mark.parametrize(
-    ("command", "modules_max"), [("--help", 9), ("status", 68), ("run", 108), ("submit", 85)]
+    ("command", "modules_max"), [("--help", 11), ("status", 70), ("run", 108), ("submit", 90)]
 )
 def test_a_command_imports_few_modules(command: str, modules_max: int, tmp_path: Path) -> None:
     """Imports take most of a short command's time. Only ours count, since Python's vary with its release."""
@@ -83,14 +83,14 @@ def test_a_node_imports_the_parts_of_its_role_alone() -> None:
 
 
 @pytest.mark.exhaustive
-def test_a_gateway_without_exercises_loads_nothing_of_teaching() -> None:
+def test_a_gateway_without_exercises_loads_only_the_plugin_of_teaching() -> None:
     loaded = _loaded(
         "from cluster.net import reactor; reactor.install()\n"
         "import cluster.node.process, cluster.gateway.components, cluster.gateway.site\n"
         "from cluster import config; from cluster.node import extensions\n"
         "extensions.select_extensions(config.GatewaySettings(exercises=False), None)[0](None)"
     )
-    assert loaded.isdisjoint({"cluster.teaching", "cluster.teaching.api.exercises", "treq"})
+    assert loaded.isdisjoint({"cluster.teaching.exercise_server.extension", "cluster.teaching.api", "treq"})
 
 
 def test_only_the_command_line_imports_the_global_reactor() -> None:

@@ -2,7 +2,7 @@
 
 import { confirm } from "./dialogs.js";
 import { computeRevision } from "./drafts.js";
-import { nameByNumber, nameStarterList } from "./migrations.js";
+import { nameByNumber, nameStarterList } from "./exercise-migrations.js";
 import { parseProject } from "./project.js";
 import { findKeys, move, read, write } from "./storage.js";
 
