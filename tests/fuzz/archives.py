@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 
 from cluster.archives.member import DEPTH_MAX, PATH_MAX, ArchiveError
-from cluster.archives.tar_file import list_tar
 from cluster.archives.zip_file import list_zip
+from cluster.teaching.scoring.files.tar_file import list_tar
 from tests.fuzz.target import Target, require
 from tests.support.projects.zips import METHODS, tar_bytes, zip_bytes
 

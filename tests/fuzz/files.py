@@ -10,7 +10,6 @@ from typing import Any
 import msgspec
 import yaml
 
-from cluster.archives.spreadsheet import find_open_sheet
 from cluster.config import parse, tokens
 from cluster.core.record import Record
 from cluster.errors import ConfigError, StorageError
@@ -22,6 +21,7 @@ from cluster.teaching.class_grading.reports.gradebooks import Gradebook, ImportR
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
 from cluster.teaching.class_grading.students.matching import add_statuses
+from cluster.teaching.class_grading.students.spreadsheet import find_open_sheet
 from cluster.teaching.scoring.gradebook.student_identity import fold_id
 from cluster.teaching.scoring.model.settings import read_settings
 from cluster.teaching.scoring.model.submission import Student, Submission

@@ -6,8 +6,6 @@ from cluster.gateway.hints.javac_errors import explain_first_error
 from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.source.bare_statements import find_first_statement, wrap_statements
 from cluster.source.declarations import has_top_level_main, read_declarations
-from cluster.source.flattening import flatten
-from cluster.source.hidden_tests import blank_hidden_tests
 from cluster.source.java_text import find_imports, fingerprint
 from cluster.source.junit_source import find_tests
 from cluster.source.lexer import mask_code, normalize, strip_code, strip_comments
@@ -17,8 +15,10 @@ from cluster.source.tested_files import sort_test_texts
 from cluster.source.wrapped_source import LINE_END
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
+from cluster.teaching.scoring.parts.faulty.flattening import flatten
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
 from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
+from cluster.teaching.scoring.tasks.hidden_tests import blank_hidden_tests
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
 

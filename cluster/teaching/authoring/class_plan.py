@@ -8,12 +8,12 @@ import attrs
 import msgspec
 from msgspec.structs import replace
 
-from cluster.archives.spreadsheet import read_sheets
 from cluster.errors import ConfigError
 from cluster.teaching.api.authoring import ClassListPlan, Question
 from cluster.teaching.api.reader_messages import PlanClass
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import adopt_id_column, plan_enrolments
+from cluster.teaching.class_grading.students.spreadsheet import read_sheets
 from cluster.teaching.scoring.gradebook.student_identity import Change
 
 _NAME = "the class list"

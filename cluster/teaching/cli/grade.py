@@ -18,7 +18,6 @@ from cluster.cli.interrupt import interruptible
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option
 from cluster.cli.options import choose_for_link, directory_option, gateways_option, local_cluster
-from cluster.cli.printing import print_advice
 from cluster.errors import ConfigError, EnvironmentFault, Unavailable
 from cluster.formatting import shown
 from cluster.teaching.api.gradebook import Score
@@ -38,6 +37,7 @@ from cluster.teaching.cli.exercises.stored_submissions import fetch_work, print_
 from cluster.teaching.cli.exercises.targets import Target, course_option, find_target
 from cluster.teaching.cli.grade_output import print_grades_as_json
 from cluster.teaching.cli.grade_remarks import ClassRemarks
+from cluster.teaching.cli.printing import print_advice
 from cluster.teaching.client.exercises import Link, parse_link
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role

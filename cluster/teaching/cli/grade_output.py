@@ -10,11 +10,11 @@ from pathlib import Path
 import click
 import msgspec
 
-from cluster.cli import printing
 from cluster.cli.json_output import print_json, wants_json
-from cluster.cli.printing import FILE_WIDTH, print_table
 from cluster.formatting import abbreviate, number, pluralize, shown
+from cluster.teaching.cli import printing
 from cluster.teaching.cli.grade_remarks import ClassRemarks
+from cluster.teaching.cli.printing import FILE_WIDTH, print_table
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Notice, list_notes

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 
 import click
 
-from cluster.cli.printing import print_table
 from cluster.formatting import describe_limits, number, shown
 from cluster.teaching.assignments.packages.expectations import find_differences
+from cluster.teaching.cli.printing import print_table
 from cluster.teaching.scoring.model.problem import Code, ContestProblem
 from cluster.teaching.scoring.model.settings import Settings, overrides_scoring
 from cluster.teaching.scoring.points.grades import Grade

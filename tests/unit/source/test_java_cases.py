@@ -3,11 +3,11 @@
 import pytest
 
 from cluster.source.declarations import read_declarations
-from cluster.source.flattening import flatten, split_tokens
 from cluster.source.java_text import expected_path
 from cluster.source.junit_marks import has_test_mark
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.source.lexer import mask_code, strip_code, tokenize
+from cluster.teaching.scoring.parts.faulty.flattening import flatten, split_tokens
 from tests.support.programs.java_cases import CASES
 
 pytestmark = pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)

@@ -8,7 +8,6 @@ from contextlib import suppress
 
 import attrs
 
-from cluster.archives.spreadsheet import SIGNATURES, Sheet, read_sheets_in_child
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.teaching.class_grading.students.headings import (
@@ -17,6 +16,7 @@ from cluster.teaching.class_grading.students.headings import (
     may_be_id_heading,
     normalize_heading,
 )
+from cluster.teaching.class_grading.students.spreadsheet import SIGNATURES, Sheet, read_sheets_in_child
 from cluster.teaching.class_grading.students.table import ADDRESS, Row, Table, clean_cell, read_table
 from cluster.teaching.class_grading.students.worksheet import Columns, find_columns, is_worksheet
 from cluster.teaching.scoring.gradebook.student_identity import fold_id, is_same_name

@@ -10,7 +10,6 @@ import click
 from msgspec import UNSET
 
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.printing import print_warnings
 from cluster.formatting import pluralize, shown
 from cluster.teaching.api.exercises import RulesChange, Student
 from cluster.teaching.api.gradebook import AdjustmentsAsked, CourseRule, CourseRulesAsked
@@ -26,6 +25,7 @@ from cluster.teaching.cli.exercises.rule_options import (
 from cluster.teaching.cli.exercises.students import describe_student, print_student
 from cluster.teaching.cli.exercises.tables import count_changed_grades, format_points, print_preview
 from cluster.teaching.cli.exercises.targets import Target, exercise_in_course
+from cluster.teaching.cli.printing import print_warnings
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _OWN_RULES = ("deadline", "attempts")

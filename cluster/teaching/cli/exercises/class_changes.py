@@ -10,7 +10,6 @@ import click
 
 from cluster.cli.json_output import confirm, extend_fields, json_option, print_json
 from cluster.cli.options import combine
-from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import shown
 from cluster.teaching.api.class_changes import Action, ClassChange
@@ -24,6 +23,7 @@ from cluster.teaching.cli.exercises.targets import (
     select_owner,
     select_students,
 )
+from cluster.teaching.cli.printing import print_warnings
 
 _Change = Callable[..., ClassChange]
 """Takes the keyword `dry_run`."""

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
-from cluster.cli.printing import print_table, print_warnings
 from cluster.cli.suggestions import Group
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, number, pluralize, shown
@@ -44,6 +43,7 @@ from cluster.teaching.cli.exercises.targets import (
 from cluster.teaching.cli.exercises.teacher_links import hours_option, name_option, print_teacher_link
 from cluster.teaching.cli.exercises.time_parser import parse_zone
 from cluster.teaching.cli.exercises.unfinished import check_term
+from cluster.teaching.cli.printing import print_table, print_warnings
 from cluster.teaching.scoring.gradebook.change_warnings import explain_twins
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID
 from cluster.teaching.scoring.gradebook.grade_tables import tabulate_term

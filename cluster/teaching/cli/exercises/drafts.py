@@ -6,9 +6,9 @@ import click
 
 from cluster.api.times import format_time
 from cluster.cli.json_output import confirm, json_option, print_json
-from cluster.cli.printing import print_warnings
 from cluster.formatting import shown
 from cluster.teaching.cli.exercises.targets import Target, exercise_in_course
+from cluster.teaching.cli.printing import print_warnings
 
 
 @click.command()

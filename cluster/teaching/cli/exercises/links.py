@@ -14,7 +14,6 @@ import click
 
 from cluster.cli.json_output import json_option, print_json, wants_json
 from cluster.cli.options import combine
-from cluster.cli.printing import print_advice, print_warnings
 from cluster.config.node import is_loopback
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
@@ -25,6 +24,7 @@ from cluster.teaching.class_grading.students.class_list import ClassList, read_c
 from cluster.teaching.class_grading.students.enrolments import Known, Plan, adopt_id_column, plan_enrolments
 from cluster.teaching.cli.exercises.class_lists import id_option
 from cluster.teaching.cli.exercises.targets import Target, exercise_argument
+from cluster.teaching.cli.printing import print_advice, print_warnings
 from cluster.teaching.client.exercises import Link
 from cluster.teaching.scoring.gradebook.student_identity import Change
 

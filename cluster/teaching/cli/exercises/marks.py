@@ -6,13 +6,13 @@ import click
 from msgspec import UNSET
 
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import number, shown
 from cluster.teaching.api.gradebook import MarksAsked
 from cluster.teaching.cli.exercises.rule_options import NONE, parse_number
 from cluster.teaching.cli.exercises.students import describe_student, print_student
 from cluster.teaching.cli.exercises.targets import Target, exercise_in_course
+from cluster.teaching.cli.printing import print_warnings
 
 
 def _convert_parts(

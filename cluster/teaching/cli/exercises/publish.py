@@ -15,7 +15,6 @@ import click
 from cluster.cli.jdk_wait import explain_jdk_wait
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import local_cluster, location_options
-from cluster.cli.printing import print_advice
 from cluster.client import Client
 from cluster.errors import ConfigError, Rejected
 from cluster.formatting import abbreviate, number, pluralize, shown
@@ -37,6 +36,7 @@ from cluster.teaching.cli.exercises.tables import count_changed_grades, print_pr
 from cluster.teaching.cli.exercises.targets import check_course_name, connect, select_course
 from cluster.teaching.cli.exercises.version_options import Options, inherit_options, read_kept_files
 from cluster.teaching.cli.grade_output import print_outputs, print_points, print_warnings
+from cluster.teaching.cli.printing import print_advice
 from cluster.teaching.client.exercises import Exercises
 from cluster.teaching.scoring.gradebook.change_warnings import check_deadline
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses

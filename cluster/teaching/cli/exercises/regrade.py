@@ -10,7 +10,6 @@ from time import monotonic, sleep
 import click
 
 from cluster.cli.json_output import confirm, json_option, print_json
-from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import pluralize, shown
 from cluster.teaching.api.exercises import Exercise
@@ -18,6 +17,7 @@ from cluster.teaching.api.gradebook import Regrade, RegradeConfirmation, Regrade
 from cluster.teaching.cli.exercises.doubts import require_decisions
 from cluster.teaching.cli.exercises.tables import format_points, print_student_table
 from cluster.teaching.cli.exercises.targets import Target, exercise_in_course
+from cluster.teaching.cli.printing import print_warnings
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 POLL_S = 1.0

@@ -8,7 +8,6 @@ import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.cli.printing import print_warnings
 from cluster.errors import JobError
 from cluster.formatting import number, pluralize
 from cluster.teaching.api.exercises import Attempt, AttemptSummary, Rules, Student
@@ -16,6 +15,7 @@ from cluster.teaching.api.gradebook import Score
 from cluster.teaching.class_grading.students.enrolments import identify
 from cluster.teaching.cli.exercises.tables import format_points, print_student_table
 from cluster.teaching.cli.exercises.targets import Target
+from cluster.teaching.cli.printing import print_warnings
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 from cluster.teaching.scoring.gradebook.grades import compute_grade, is_corrected, scale_points
 from cluster.teaching.scoring.model import submission as model

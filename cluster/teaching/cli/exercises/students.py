@@ -10,7 +10,6 @@ from msgspec.structs import replace
 
 from cluster.api.times import format_time
 from cluster.cli.json_output import json_option, print_json
-from cluster.cli.printing import print_table, print_warnings
 from cluster.formatting import number, shown
 from cluster.teaching.api.exercises import Student
 from cluster.teaching.api.gradebook import StudentDetails
@@ -19,6 +18,7 @@ from cluster.teaching.cli.exercises.rule_options import describe_rules
 from cluster.teaching.cli.exercises.tables import format_points, print_student_table
 from cluster.teaching.cli.exercises.targets import StudentT, Target, exercise_in_course
 from cluster.teaching.cli.exercises.unfinished import check_grades
+from cluster.teaching.cli.printing import print_table, print_warnings
 from cluster.teaching.scoring.gradebook.grade_tables import list_remarks, tabulate_students
 
 

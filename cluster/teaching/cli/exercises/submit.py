@@ -18,7 +18,6 @@ from cluster.api.times import format_time
 from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
-from cluster.cli.printing import print_advice, print_warnings
 from cluster.client.calls import PATIENCE_S, POLL_S
 from cluster.client.errors import NO_RESPONSE
 from cluster.client.retry import Retry
@@ -35,6 +34,7 @@ from cluster.teaching.api.exercises import (
     StudentProgram,
     StudentView,
 )
+from cluster.teaching.cli.printing import print_advice, print_warnings
 from cluster.teaching.client.exercises import StudentClient
 from cluster.text_files import decode_source
 

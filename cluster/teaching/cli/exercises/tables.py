@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 import click
 
-from cluster.cli.printing import print_table, print_warnings
 from cluster.formatting import number, pluralize, shown
 from cluster.teaching.api.exercises import Exercise, GradeChange, Student, StudentGrade
 from cluster.teaching.api.gradebook import RegradedStudent, Score
 from cluster.teaching.cli.exercises.targets import Target
+from cluster.teaching.cli.printing import print_table, print_warnings
 from cluster.teaching.scoring.gradebook.course_labels import label_courses
 
 _GRADES_SHOWN = 20

@@ -13,11 +13,11 @@ import msgspec
 
 from cluster import client
 from cluster.cli.options import Command, choose_for_link, combine, local_cluster, location_options
-from cluster.cli.printing import print_warnings
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate, shown
 from cluster.teaching.api.exercises import PAGE, Exercise, ExerciseCourse, Student
 from cluster.teaching.api.gradebook import COURSE_PAGE, Course, CourseStudent, CourseTable
+from cluster.teaching.cli.printing import print_warnings
 from cluster.teaching.client.exercises import Exercises, Link, parse_link
 from cluster.teaching.client.teacher_calls import ID
 from cluster.teaching.scoring.gradebook.course_labels import SHORT_ID, label_courses

@@ -7,12 +7,12 @@ from collections.abc import Callable, Container, Sequence
 
 from msgspec import UnsetType
 
-from cluster.cli.printing import print_warnings
 from cluster.errors import DetailedConfigError
 from cluster.formatting import abbreviate
 from cluster.teaching.api.exercises import Exercise, Student
 from cluster.teaching.api.gradebook import CourseStudent, CourseTable
 from cluster.teaching.cli.exercises.doubts import require_decisions
+from cluster.teaching.cli.printing import print_warnings
 
 _HELD = "these grades wait for a regrade, and exports leave them out"
 

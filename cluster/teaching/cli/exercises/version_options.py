@@ -11,12 +11,12 @@ from typing import NamedTuple
 
 import click
 
-from cluster.cli.printing import print_warnings
 from cluster.config.yaml import read_scalars
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.teaching.api.authoring import Folder
 from cluster.teaching.authoring.folder_files import read_folder
+from cluster.teaching.cli.printing import print_warnings
 from cluster.teaching.client.exercises import Exercises
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings import FILE, find_settings_file, read_settings

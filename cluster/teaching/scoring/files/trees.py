@@ -14,12 +14,12 @@ from pathlib import Path, PurePosixPath
 import attrs
 
 from cluster.archives.member import ArchiveError, Member, limit_path
-from cluster.archives.tar_file import list_tar
 from cluster.archives.zip_file import list_zip
 from cluster.limits import MIB
 from cluster.projects.data_files import ARCHIVES
 from cluster.projects.layout import BUILD_FOLDERS, LIBRARY_FOLDERS
 from cluster.source.java_text import is_source
+from cluster.teaching.scoring.files.tar_file import list_tar
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 

@@ -18,7 +18,6 @@ from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, list_tests_own, list_words
 from cluster.source.java_text import find_literals
 from cluster.source.tested_files import lists_folders, lists_top_folder, may_read_files, sort_test_texts
-from cluster.source.used_members import SharedSources
 from cluster.teaching.scoring.model.assignment import UNNAMED, Assignment, Case, DataFile, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.helper_classes import (
@@ -32,6 +31,7 @@ from cluster.teaching.scoring.points.rubric import Rubric, list_hidden_cases
 from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.case_tasks import find_hidden_drivers
 from cluster.teaching.scoring.tasks.chosen_paths import find_chosen_paths
+from cluster.teaching.scoring.tasks.used_members import SharedSources
 from cluster.teaching.scoring.tasks.visible_part import (
     find_given,
     find_visible_part,

@@ -13,7 +13,6 @@ import attrs
 
 from cluster.api.requests import Content
 from cluster.source.declarations import read_declarations
-from cluster.source.hidden_tests import blank_hidden_tests
 from cluster.source.java_text import find_main_classes
 from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
@@ -21,6 +20,7 @@ from cluster.teaching.scoring.points.helper_classes import select_helpers
 from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Item
 from cluster.teaching.scoring.points.source_roles import INTERFACE, find_reachable
+from cluster.teaching.scoring.tasks.hidden_tests import blank_hidden_tests
 from cluster.teaching.scoring.tasks.task import omit_files
 
 NEEDED = "the solution uses it"

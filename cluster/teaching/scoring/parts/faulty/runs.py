@@ -17,11 +17,11 @@ from msgspec.structs import replace
 from cluster.api.requests import Uploads, encode_files, merge
 from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, VariantsAsked
 from cluster.source.declarations import list_classes, read_declarations
-from cluster.source.flattening import flatten
 from cluster.source.java_text import find_imports
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, ProvidedFiles
 from cluster.teaching.scoring.model.settings import FaultySettings
 from cluster.teaching.scoring.parts.faulty.allowed_api import TRUSTED
+from cluster.teaching.scoring.parts.faulty.flattening import flatten
 from cluster.teaching.scoring.parts.faulty.suite import Suite, TestName, name_test
 from cluster.teaching.scoring.points.grades import split_messages
 from cluster.teaching.scoring.points.responses import ProgramOutcome, UnitResult

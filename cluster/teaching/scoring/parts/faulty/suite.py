@@ -9,7 +9,6 @@ import attrs
 
 from cluster.source.declarations import read_declarations
 from cluster.source.deselection import deselect_tests
-from cluster.source.flattening import split_tokens
 from cluster.source.junit_marks import has_test_mark
 from cluster.source.junit_source import DeclaredTest, Member, Outline
 from cluster.source.lexer import blank, strip_code
@@ -18,6 +17,7 @@ from cluster.teaching.scoring.files.contents import read_test_folder
 from cluster.teaching.scoring.model.files import Tree
 from cluster.teaching.scoring.model.part import Finding
 from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.parts.faulty.flattening import split_tokens
 from cluster.teaching.scoring.points.java_names import get_top_level_name
 
 TestName = tuple[str, str]

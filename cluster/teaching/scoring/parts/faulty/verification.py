@@ -26,7 +26,6 @@ from cluster.errors import ConfigError, Unavailable
 from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.source.declarations import list_classes
-from cluster.source.flattening import split_tokens
 from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import (
     IN_TEST_FOLDER,
@@ -44,6 +43,7 @@ from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.parts.faulty.allowed_api import is_refused_member
+from cluster.teaching.scoring.parts.faulty.flattening import split_tokens
 from cluster.teaching.scoring.parts.faulty.folder import FOLDER, is_test
 from cluster.teaching.scoring.parts.faulty.runs import CORRECT, Versions, apply_changes, list_errors
 from cluster.teaching.scoring.parts.faulty.scorer import NAME, WRONG_TESTS, TestsScorer

@@ -4,10 +4,10 @@ import sys
 
 import pytest
 
-from cluster.archives.spreadsheet import read_sheets
 from cluster.errors import ConfigError
 from cluster.teaching.class_grading.students.class_list import read_class_list
 from cluster.teaching.class_grading.students.enrolments import plan_enrolments
+from cluster.teaching.class_grading.students.spreadsheet import read_sheets
 from tests.support.teaching.spreadsheets import SAVED, SAVED_STUDENTS, ods, xlsx
 
 PEOPLE = [["Login", "Name"], ["ida", "Ida Berg"]]

@@ -5,7 +5,7 @@ import tarfile
 import pytest
 
 from cluster.archives.member import ArchiveError
-from cluster.archives.tar_file import list_tar
+from cluster.teaching.scoring.files.tar_file import list_tar
 from tests.support.projects.zips import tar_bytes
 
 TWO = tar_bytes({"a": "a", "b": "b"})

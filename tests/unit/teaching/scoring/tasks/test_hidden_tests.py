@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from cluster.source.hidden_tests import blank_hidden_tests
 from cluster.source.junit_source import find_tests
+from cluster.teaching.scoring.tasks.hidden_tests import blank_hidden_tests
 
 
 def blank(*hidden, **sources):

@@ -11,7 +11,7 @@ from cluster.source.java_text import find_words
 from cluster.source.junit_source import Outline, Selection
 from cluster.source.lexer import blank_comments
 from cluster.source.members import Member
-from cluster.source.used_members import blank_members, select_used
+from cluster.teaching.scoring.tasks.used_members import blank_members, select_used
 
 Signature = tuple[str, str, int]
 """A test: the class that runs it, its method, and the number of parameters."""

@@ -1,6 +1,6 @@
 """Sources without comments and layout."""
 
-from cluster.source.flattening import flatten, split_tokens
+from cluster.teaching.scoring.parts.faulty.flattening import flatten, split_tokens
 
 
 def test_flattening_keeps_literals_and_the_lines_of_text_blocks():
