@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 
 import attrs
@@ -222,6 +222,12 @@ def drop_written(
     except ConfigError:
         return files
     return others if has_other_tests or remaining - doubtful else files
+
+
+def check_unique(names: Iterable[str]) -> None:
+    """Raise ConfigError if several tests have the same name."""
+    if duplicates := sorted(name for name, count in Counter(names).items() if count > 1):
+        raise ConfigError(f"several tests have the same name: {', '.join(duplicates)}")
 
 
 def remove_extension(name: str) -> str:

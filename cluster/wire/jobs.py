@@ -428,6 +428,11 @@ DETERMINISTIC_VERDICTS = frozenset(
 )
 """The verdicts that the program alone decides, so that a cache may keep them (C2)."""
 
+CLUSTER_VERDICTS = frozenset(
+    {Verdict.INTERNAL_ERROR, Verdict.WORKER_LOST, Verdict.CANCELLED, Verdict.EXPIRED}
+)
+"""The verdicts that the program did not cause."""
+
 
 MOVED_PACKAGE_CODE = "javacluster.package"
 """The code of the warning that a program was compiled in the package of its tests, and not in its own."""

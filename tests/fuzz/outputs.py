@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from cluster.io_tests.outputs import decode_output
 from cluster.teaching.scoring.model.assignment import Call, Case
 from cluster.teaching.scoring.model.settings import CompareSettings
-from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
+from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.outputs import find_prompts
 from cluster.teaching.scoring.tasks.call_sources import is_balanced, split_call
 from tests.fuzz.target import Target, require

@@ -268,7 +268,8 @@ class ProjectRun:
 
     def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
         from cluster.cli.testing.io_tests import run_cases  # slow to import
-        from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
+        from cluster.io_tests.dialogs import lacks_screen
+        from cluster.teaching.scoring.points.dialogs import offer_dialogs
 
         console = self._console
         results = run_cases(suite, assignment, self._runtimes, names)

@@ -14,7 +14,7 @@ import msgspec
 from cluster.core.jobs.worker.deadline import mark_expired
 from cluster.core.shared.sizes import program_bytes
 from cluster.limits import MIB, RUNS_MAX
-from cluster.wire.jobs import JobResult, Program, Run, Sharing, Upload, Verdict
+from cluster.wire.jobs import CLUSTER_VERDICTS, JobResult, Program, Run, Sharing, Upload, Verdict
 
 SHARD_BYTES_MAX = 16 * MIB
 """Bytes of a shard's uploads: a worker that has none of them gets all in one frame."""
@@ -24,9 +24,6 @@ COPIES_BYTES_MAX = 16 * MIB
 
 OF_ALL_TESTS = frozenset({"files"})
 """Places of uploads that belong to no test alone."""
-
-_OF_CLUSTER = frozenset({Verdict.INTERNAL_ERROR, Verdict.WORKER_LOST, Verdict.CANCELLED, Verdict.EXPIRED})
-"""Verdicts that the program did not cause."""
 
 
 def is_divisible(program: Program) -> bool:
@@ -115,7 +112,7 @@ def has_rest(shard: Program, outcome: JobResult) -> bool:
     if outcome.verdict is Verdict.OK:
         return True
     stops = shard.judging is not None and shard.judging.stop
-    return not (stops or outcome.verdict in _OF_CLUSTER or is_whole(outcome))
+    return not (stops or outcome.verdict in CLUSTER_VERDICTS or is_whole(outcome))
 
 
 def shard_id(job: str, tests: range, shards: int, resends: int = 0, stage: int = 0, waits: int = 0) -> str:
@@ -134,7 +131,7 @@ def shard_id(job: str, tests: range, shards: int, resends: int = 0, stage: int =
 def is_whole(outcome: JobResult) -> bool:
     """Whether the outcome of one shard is that of the whole program, because it does not compile."""
     ran = any(run.detail != "compile" for run in outcome.runs)
-    return not ran and outcome.verdict not in _OF_CLUSTER
+    return not ran and outcome.verdict not in CLUSTER_VERDICTS
 
 
 def first_failure(runs: Sequence[Run | None]) -> int:
@@ -170,7 +167,7 @@ def merge_outcomes(program: Program, shards: Sequence[tuple[range, JobResult | N
     while runs and runs[-1] is None:
         runs.pop()
     every = [run or _not_run(program, number, reasons[number]) for number, run in enumerate(runs)]
-    failed = [outcome for _tests, outcome in reported if outcome.verdict in _OF_CLUSTER]
+    failed = [outcome for _tests, outcome in reported if outcome.verdict in CLUSTER_VERDICTS]
     failure = max(failed, key=lambda outcome: bool(outcome.host_fault), default=None)
     decisive = failure or next((run for run in every if run.verdict is not Verdict.OK), None)
     earliest = min((outcome for _tests, outcome in reported), key=lambda outcome: outcome.queue_s)

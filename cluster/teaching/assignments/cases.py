@@ -5,7 +5,6 @@ from __future__ import annotations
 import difflib
 import glob
 import re
-from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
@@ -16,11 +15,11 @@ import attrs
 from msgspec import UNSET, UnsetType
 
 from cluster.api.returned_files import BYTES_MAX
-from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.io_tests.case_files import (
     RARE_EXTENSIONS,
     Pair,
+    check_unique,
     drop_written,
     has_input_name,
     name_expected_file,
@@ -292,8 +291,7 @@ class CaseReader:
         calls = (InlineTest(f"call {number}", call=text) for number, text in enumerate(settings.calls, 1))
         inline = enumerate((*settings.tests, *calls), len(from_files) + 1)
         cases = [*from_files, *(self._read_inline(test, number) for number, test in inline)]
-        if duplicates := sorted(name for name, count in Counter(c.name for c in cases).items() if count > 1):
-            raise ConfigError(f"several tests have the same name: {', '.join(duplicates)}")
+        check_unique(case.name for case in cases)
         if settings.input_file and not from_files:
             raise SettingError("input_file", "there is no input file such as 1.in: list yours under `inputs`")
         if settings.output_paths and not any(case.output_files for case in cases):

@@ -10,6 +10,8 @@ import attrs
 from cluster.api.returned_files import describe_omission
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate
+from cluster.io_tests.dialogs import lacks_screen
+from cluster.io_tests.outputs import decode_output
 from cluster.source.declarations import find_declared_types
 from cluster.teaching.assignments.cases import CaseFiles, offer_no_points, select_programs
 from cluster.teaching.assignments.steps.file_settings import find_file_settings
@@ -26,8 +28,8 @@ from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.teaching.scoring.points.arguments import count_arguments, describe_own_arguments
 from cluster.teaching.scoring.points.baseline import suggest_renaming
 from cluster.teaching.scoring.points.call_outcomes import Outcome
-from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
-from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen, offer_dialogs
+from cluster.teaching.scoring.points.case_review import CaseReview
+from cluster.teaching.scoring.points.dialogs import describe_missing_screen, offer_dialogs
 from cluster.teaching.scoring.points.gate import require_certainty
 from cluster.teaching.scoring.points.grades import split_errors
 from cluster.teaching.scoring.points.guesses import find_timed_driver

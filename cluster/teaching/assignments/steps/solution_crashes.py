@@ -13,12 +13,12 @@ from collections.abc import Iterator, Sequence
 from posixpath import basename
 
 from cluster.formatting import abbreviate
+from cluster.io_tests.outputs import decode_output
 from cluster.source.declarations import find_declared_types
 from cluster.source.lexer import blank_tokens
 from cluster.teaching.assignments.steps.solution_runs import SolutionRun
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm_all
 from cluster.teaching.scoring.points.call_outcomes import Outcome
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.tasks.call_sources import TRACE_MARK
 
 Sources = Sequence[tuple[str, str]]

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 import attrs
 
 from cluster.formatting import abbreviate
+from cluster.io_tests.outputs import REVIEWED_BYTES_MAX, convert_text, decode_output, is_legacy
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.lexer import strip_code
 from cluster.teaching.assignments.cases import CaseFiles, select_programs
@@ -33,16 +34,10 @@ from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.dialogs import offer_dialogs
 from cluster.teaching.scoring.points.java_names import strip_package
-from cluster.teaching.scoring.points.legacy_text import (
-    convert_expected,
-    convert_text,
-    expects_legacy_text,
-    is_legacy,
-)
-from cluster.teaching.scoring.points.outputs import OUTPUT_MAX, find_prompts, shorten
+from cluster.teaching.scoring.points.legacy_text import convert_expected, expects_legacy_text
+from cluster.teaching.scoring.points.outputs import find_prompts, shorten
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 
 RUNS = 2
@@ -65,8 +60,6 @@ _TODAY = re.compile(
     r"(?:Instant|Year|YearMonth|MonthDay|Date|Time)\s*\.\s*now\s*\(|\bCalendar\s*\.\s*getInstance\b"
     r"|\bnew\s+(?:java\.util\.)?(?:Date|GregorianCalendar)\s*\(\s*\)"
 )
-_PROMPTED_OUTPUT_MAX = OUTPUT_MAX // 2
-"""Bytes of an expected output with prompts. The rest is room for a submission's longer prompts."""
 
 
 def complete_cases(assignment: Assignment, environment: Environment) -> Rounds[Assignment]:
@@ -199,10 +192,10 @@ def _locate_prompts(assignment: Assignment) -> Assignment:
         for case in assignment.cases
     ]
     prompted = (case for case in cases if case.prompts)
-    if too_long := [case.name for case in prompted if len(case.expected or b"") > _PROMPTED_OUTPUT_MAX]:
+    if too_long := [case.name for case in prompted if len(case.expected or b"") > REVIEWED_BYTES_MAX]:
         raise SettingError(
             "prompts",
-            f"the output of {abbreviate(too_long)} has more than {_PROMPTED_OUTPUT_MAX} bytes: shorten it",
+            f"the output of {abbreviate(too_long)} has more than {REVIEWED_BYTES_MAX} bytes: shorten it",
         )
     return attrs.evolve(assignment, cases=tuple(cases))
 
@@ -272,7 +265,7 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
 def _can_accept_both(assignment: Assignment, cases: Sequence[Case]) -> bool:
     """Whether the teacher allows any deviation, and a gateway returns the whole outputs for a review."""
     is_exact = assignment.settings.comparison.mode == "exact"
-    return not is_exact and all(len(case.expected or b"") <= OUTPUT_MAX // 2 for case in cases)
+    return not is_exact and all(len(case.expected or b"") <= REVIEWED_BYTES_MAX for case in cases)
 
 
 def _convert_with_input(case: Case) -> Case:

@@ -11,6 +11,7 @@ import attrs
 import msgspec
 
 from cluster.errors import ConfigError, JobError
+from cluster.io_tests.outputs import decode_output
 from cluster.source.declarations import find_identifiers
 from cluster.teaching.assignments.cases import list_input_words
 from cluster.teaching.assignments.data_files import may_open_files
@@ -26,7 +27,7 @@ from cluster.teaching.scoring.model.assignment import (
 from cluster.teaching.scoring.model.settings import CompareSettings
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.baseline import EMPTY
-from cluster.teaching.scoring.points.case_review import CaseReview, decode_output
+from cluster.teaching.scoring.points.case_review import CaseReview
 from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.points.output_files import compare_content, compare_files
 from cluster.teaching.scoring.points.outputs import shorten

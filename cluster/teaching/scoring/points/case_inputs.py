@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 import shlex
 
+from cluster.io_tests.outputs import decode_output
 from cluster.teaching.scoring.model.assignment import Case, OutputFile
 from cluster.teaching.scoring.points.call_outcomes import Outcome
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.outputs import shorten
 
 LINES_MAX = 20

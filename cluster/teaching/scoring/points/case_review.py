@@ -6,19 +6,14 @@ from collections.abc import Collection
 
 from msgspec.structs import replace
 
+from cluster.io_tests.outputs import convert_text, decode_output
 from cluster.teaching.scoring.model.assignment import Case
 from cluster.teaching.scoring.model.settings import CompareSettings
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.call_outcomes import Outcome, compare_endings
-from cluster.teaching.scoring.points.legacy_text import convert_text
 from cluster.teaching.scoring.points.output_files import compare_content, compare_files
 from cluster.teaching.scoring.points.outputs import PromptComparison, compare_contained
 from cluster.teaching.scoring.points.responses import CaseResult
-
-
-def decode_output(data: bytes) -> str:
-    """Return an expected output as text, without a byte order mark."""
-    return data.decode("utf-8-sig", "replace")
 
 
 class CaseReview:

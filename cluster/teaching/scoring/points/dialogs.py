@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from cluster.source.declarations import find_identifiers
+from cluster.io_tests.dialogs import has_dialogs
 from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.settings import Settings
 
@@ -15,14 +15,9 @@ _NO_WINDOWS = "the tests have no dialogs or windows: read from System.in, and pr
 SCREEN_NOTES = (_OTHER_WINDOWS, _NO_WINDOWS)
 
 
-def lacks_screen(exception: str) -> bool:
-    """Whether the first line of an exception is that of a dialog or a window in a headless JVM."""
-    return exception.partition(":")[0].strip().removeprefix("java.awt.") == "HeadlessException"
-
-
 def offer_dialogs(settings: Settings, sources: Iterable[str]) -> list[Answer]:
     """Return the answer for a program with dialogs that its tests don't answer; otherwise none."""
-    if settings.dialogs == "console" or not any("JOptionPane" in find_identifiers(text) for text in sources):
+    if settings.dialogs == "console" or not has_dialogs(sources):
         return []
     return [Answer("Answer the dialogs of JOptionPane with the tests' input", {"dialogs": "console"})]
 

@@ -10,13 +10,13 @@ from collections.abc import Collection, Iterator, Mapping
 
 import attrs
 
+from cluster.io_tests.outputs import decode_output
 from cluster.io_tests.scanners import explain_scanner
 from cluster.source.declarations import find_identifiers, has_entry_point
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_main_classes, get_top_level_name, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale

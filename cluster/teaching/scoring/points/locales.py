@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
+from cluster.io_tests.outputs import decode_output
 from cluster.teaching.scoring.model.assignment import Case
 from cluster.teaching.scoring.model.doubts import Answer
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.responses import OUTPUT_MAX, CaseResult
 
 OTHER_SEPARATORS = "the texts differ only in decimal separators"

@@ -18,9 +18,6 @@ import attrs
 from cluster.api.output_comparison import accept_within, describe_mismatch
 from cluster.teaching.scoring.model.settings import CompareSettings
 
-OUTPUT_MAX = 64 * 1024
-"""Bytes of a judged output that a gateway returns. A longer one must be exactly the expected one."""
-
 PROMPT_MAX = 500
 """Characters of a submission's prompt."""
 

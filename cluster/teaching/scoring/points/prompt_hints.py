@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from cluster.io_tests.outputs import decode_output
 from cluster.teaching.scoring.model.assignment import Assignment, Case
 from cluster.teaching.scoring.model.doubts import Answer
-from cluster.teaching.scoring.points.case_review import decode_output
 from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.points.outputs import PromptComparison, find_prompts
 from cluster.teaching.scoring.points.responses import OUTPUT_MAX

@@ -14,6 +14,7 @@ import msgspec
 from msgspec.structs import replace
 
 from cluster.formatting import abbreviate
+from cluster.io_tests.outputs import read_output
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
@@ -139,9 +140,7 @@ class CaseResult(msgspec.Struct, frozen=True, omit_defaults=True):
     @property
     def output(self) -> bytes:
         """The text that is compared with the expected output."""
-        if self.value is not None:
-            return self.value.encode()
-        return base64.b64decode(self.stdout_base64) if self.stdout_base64 else self.stdout.encode()
+        return read_output(self)
 
 
 _PRIMITIVES = dict(

@@ -8,13 +8,14 @@ from collections.abc import Iterable, Iterator, Sequence
 import attrs
 from msgspec.structs import replace
 
+from cluster.io_tests.dialogs import lacks_screen
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 from cluster.teaching.scoring.model.assignment import Environment, Role
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import verdicts, withholding
-from cluster.teaching.scoring.points.dialogs import describe_missing_screen, lacks_screen
+from cluster.teaching.scoring.points.dialogs import describe_missing_screen
 from cluster.teaching.scoring.points.grades import Grade, Test, scale_points, split_messages, sum_tests
 from cluster.teaching.scoring.points.protection import sort_reasons
 from cluster.teaching.scoring.points.responses import (

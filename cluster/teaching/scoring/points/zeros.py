@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.formatting import shown
+from cluster.io_tests.dialogs import lacks_screen
 from cluster.source.declarations import has_entry_point, read_declarations
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
@@ -25,7 +26,7 @@ from cluster.teaching.scoring.points.arguments import (
     suggest_own_arguments,
     writes_files,
 )
-from cluster.teaching.scoring.points.dialogs import lacks_screen, offer_dialogs
+from cluster.teaching.scoring.points.dialogs import offer_dialogs
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_literals, collect_main_classes, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale

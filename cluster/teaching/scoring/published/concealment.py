@@ -12,9 +12,10 @@ from collections.abc import Collection, Sequence
 
 from msgspec.structs import replace
 
+from cluster.io_tests.dialogs import lacks_screen
 from cluster.teaching.api.exercises import AttemptResult, GradedTest
 from cluster.teaching.scoring.model.verdict import Verdict
-from cluster.teaching.scoring.points.dialogs import SCREEN_NOTES, lacks_screen
+from cluster.teaching.scoring.points.dialogs import SCREEN_NOTES
 from cluster.teaching.scoring.points.scorer import STUBBED
 
 _NO_DETAILS = "there are no details, because its result differs without"

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from cluster.api.requests import (
     Content,
     Uploads,
-    create_test,
     drop_unsupported,
     encode_data,
     encode_files,
@@ -28,6 +27,7 @@ from cluster.api.schemas import (
     RunRequest,
     TestInput,
 )
+from cluster.io_tests.requests import encode_test
 from cluster.limits import MIB
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.teaching.scoring.model.assignment import (
@@ -52,7 +52,6 @@ from cluster.teaching.scoring.tasks.options import choose_comparison, choose_dis
 from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
 from cluster.teaching.scoring.tasks.runners import find_unstarted_runners
 from cluster.teaching.scoring.tasks.task import (
-    NAME_MAX,
     Task,
     encode_unnamed,
     hash_json,
@@ -225,11 +224,9 @@ class CaseTasks:
         return HelperAsked(files={**helper.sources, **encode_files(helper.data, self._uploads)})
 
     def _prepare(self, case: Case) -> PreparedCase:
-        given = encode_data(case.stdin, self._uploads)
-        stdin = given if case.stdin and not case.input_path else None
-        expected = None if case.expected is None else encode_data(case.expected, self._uploads)
-        test = create_test(case.name[:NAME_MAX], case.args, stdin, expected, points=1)
-        files = {case.input_path: given} if case.input_path else {}
+        stdin = b"" if case.input_path else case.stdin
+        test = encode_test(case.name, case.args, stdin, case.expected, self._uploads)
+        files = {case.input_path: encode_data(case.stdin, self._uploads)} if case.input_path else {}
         return PreparedCase(case, test, self._hash_test(case, test), files)
 
     def _hash_test(self, case: Case, test: TestInput) -> str:

@@ -1,0 +1,25 @@
+"""Encodes a test for the `tests` of a request."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from cluster.api.requests import Uploads, create_test, encode_data
+from cluster.api.schemas import TEST_NAME_CHARACTERS_MAX, TestInput
+
+
+def encode_test(
+    name: str, args: Iterable[str], stdin: bytes, expected: bytes | None, uploads: Uploads
+) -> TestInput:
+    """Return a test that is worth one point. A large input or output is added to `uploads`.
+
+    Args:
+        expected: None if the worker has no output to compare.
+    """
+    return create_test(
+        name[:TEST_NAME_CHARACTERS_MAX],
+        args,
+        encode_data(stdin, uploads) if stdin else None,
+        None if expected is None else encode_data(expected, uploads),
+        points=1,
+    )
