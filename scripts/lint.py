@@ -34,7 +34,6 @@ _FOLDERS = (
     _HARNESS / "sound",
     _TOOLKIT,
 )
-_CORPUS = Path("tests/fuzz/corpus")
 _XLINT = ("-Xlint:all", "-Xmaxwarns", "100000")
 _COMPILE_S = 600
 _SHEBANG = re.compile(rb"#!\s*\S*/(env\s+)?(ba|da|k)?sh\b")
@@ -53,7 +52,7 @@ def _read_exempt_files() -> set[Path]:
 
 
 def _is_shell(path: Path) -> bool:
-    if path.suffix == ".j2" or path.is_relative_to(_CORPUS):
+    if path.suffix == ".j2":
         return False
     with path.open("rb") as file:
         return path.suffix in {".sh", ".bash"} or bool(_SHEBANG.match(file.read(100)))

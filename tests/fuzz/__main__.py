@@ -3,15 +3,15 @@
     python -m tests.fuzz run [--seconds S] [TARGET ...]     fuzz each target for S seconds; a table at the end
     python -m tests.fuzz keep [TARGET ...]                  add the best inputs that `run` found to the corpus
     python -m tests.fuzz check TARGET FILE ...              check inputs from files, with a traceback
+    python -m tests.fuzz add TARGET FILE ...                add inputs to the corpus, under the files' names
 
 `make fuzz SECONDS=S` does the first. The inputs it found stay in `build/fuzz`, and the next run begins with
-them. An input that broke a promise is there too; add it to `tests/fuzz/corpus/TARGET` together with the fix.
+them. An input that broke a promise is there too: give its file a telling name, and `add` it with the fix.
 """
 
 from __future__ import annotations
 
 import argparse
-import hashlib
 import os
 import re
 import shlex
@@ -25,7 +25,8 @@ from pathlib import Path
 
 import attrs
 
-from tests.fuzz.target import CORPUS, Target
+from tests.fuzz.stored_inputs import add_input, replace_reached_inputs
+from tests.fuzz.target import Target
 from tests.fuzz.targets import MODULE_OF, TARGETS
 
 BUILD = Path("build/fuzz")
@@ -163,23 +164,24 @@ def keep(target: Target) -> None:
             raise SystemExit(done.stderr[-2000:])
         seeds = set(target.seeds())
         chosen = [data for path in Path(made).iterdir() if (data := path.read_bytes()) not in seeds]
-    kept = CORPUS / target.name
-    kept.mkdir(parents=True, exist_ok=True)
     room = KEPT_BYTES
-    names: set[str] = set()
+    kept = []
     for data in sorted(chosen, key=lambda data: (len(data), data))[:KEPT_MAX]:
         if (room := room - len(data)) < 0:
             break
-        names.add(_name(data))
-        (kept / _name(data)).write_bytes(data)
-    for path in kept.iterdir():
-        if path.name.startswith("reached-") and path.name not in names:
-            path.unlink()
-    say(f"{target.name}: {len(names)} kept of {len(chosen)}")
+        kept.append(data)
+    replace_reached_inputs(target.name, kept)
+    say(f"{target.name}: {len(kept)} kept of {len(chosen)}")
 
 
-def _name(data: bytes) -> str:
-    return f"reached-{hashlib.sha256(data).hexdigest()[:12]}"
+def add(target: Target, files: list[Path]) -> int:
+    """Store each file in the target's corpus."""
+    for path in files:
+        try:
+            add_input(target.name, path.name, path.read_bytes())
+        except ValueError as error:
+            raise SystemExit(f"rename the file {error}") from None
+    return 0
 
 
 def check(target: Target, files: list[Path]) -> int:
@@ -199,11 +201,11 @@ def main() -> int:
     one.add_argument("targets", nargs="*", help=f"of {', '.join(TARGETS)}")
     two = parts.add_parser("keep")
     two.add_argument("targets", nargs="*")
-    three = parts.add_parser("check")
-    three.add_argument("target")
-    three.add_argument("files", nargs="+", type=Path)
+    for part in (parts.add_parser("check"), parts.add_parser("add")):
+        part.add_argument("targets", nargs=1, metavar="target")
+        part.add_argument("files", nargs="+", type=Path)
     given = parser.parse_args()
-    names = [given.target] if given.part == "check" else given.targets or list(TARGETS)
+    names = given.targets or list(TARGETS)
     if unknown := [name for name in names if name not in TARGETS]:
         parser.error(f"no such target: {', '.join(unknown)}; there are {', '.join(TARGETS)}")
     chosen = [TARGETS[name] for name in names]
@@ -214,6 +216,8 @@ def main() -> int:
             for target in chosen:
                 keep(target)
             return 0
+        case "add":
+            return add(chosen[0], given.files)
         case _:
             return check(chosen[0], given.files)
 

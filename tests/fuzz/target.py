@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from pathlib import Path
 
 import attrs
 
-CORPUS = Path(__file__).parent / "corpus"
-"""Stored inputs, in a directory for each target: those that reached new code or once broke a promise."""
+from tests.fuzz.stored_inputs import read_inputs
 
 
 class Broken(AssertionError):
@@ -26,7 +24,7 @@ class Target:
     """One parser and its promise.
 
     Attributes:
-        name: the target's name, and that of the directory with its corpus.
+        name: the target's name, and that of the file with its corpus.
         promise: what holds for any input, in one sentence.
         check: takes any bytes; raises any exception if the promise is broken.
         seeds: real inputs.
@@ -41,4 +39,4 @@ class Target:
 
     def corpus(self) -> list[bytes]:
         """Return the inputs stored for the target, in the order of their names."""
-        return [path.read_bytes() for path in sorted((CORPUS / self.name).glob("*"))]
+        return list(read_inputs(self.name).values())

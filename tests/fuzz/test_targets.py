@@ -21,7 +21,8 @@ from cluster.java.compile import classfile
 from cluster.java.vm import protocol as frames
 from cluster.limits import Limits
 from cluster.wire import framing, keyring, sealing
-from tests.fuzz.target import CORPUS, Broken, Target
+from tests.fuzz.stored_inputs import CORPUS
+from tests.fuzz.target import Broken, Target
 from tests.fuzz.targets import TARGETS
 
 EVERY = pytest.mark.parametrize("target", TARGETS.values(), ids=lambda target: target.name)
@@ -126,7 +127,7 @@ def test_what_is_kept_of_an_input_is_in_proportion_to_it(target: Target) -> None
 
 
 def test_there_is_a_corpus_for_every_target_and_no_other() -> None:
-    assert {path.name for path in CORPUS.iterdir()} == set(TARGETS)
+    assert {path.name for path in CORPUS.iterdir()} == {f"{name}.txt" for name in TARGETS}
 
 
 @pytest.mark.parametrize(

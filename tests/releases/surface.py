@@ -86,10 +86,10 @@ def list_settings(kind, path=""):
 
 
 def read_manual():
-    """Return the text of the user docs. The internals promise no name."""
+    """Return the text of the user docs. The internals and earlier changelogs promise no name."""
     pages = [TREE / "README.md", *TREE.glob("docs/**/*.md"), *TREE.glob("examples/*.py")]
-    internals = TREE / "docs/internals"
-    return "\n".join(page.read_text("utf-8") for page in pages if not page.is_relative_to(internals))
+    others = {*TREE.glob("docs/internals/**/*.md"), *TREE.glob("docs/changelogs/*.md")}
+    return "\n".join(page.read_text("utf-8") for page in pages if page not in others)
 
 
 def list_metrics():

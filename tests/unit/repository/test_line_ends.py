@@ -14,9 +14,8 @@ def test_autocrlf_changes_neither_scripts_nor_stored_inputs(tmp_path):
         command = ["git", "-c", "core.autocrlf=true", *arguments]
         return subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
 
-    inputs = run_git("ls-files", "tests/fuzz/corpus/http").decode().split()
-    run_git("checkout-index", f"--prefix={tmp_path}/", "containers/setup", "scripts/prepare", *inputs)
+    stored = "tests/fuzz/corpus/http.txt"
+    run_git("checkout-index", f"--prefix={tmp_path}/", "containers/setup", "scripts/prepare", stored)
     assert b"\r" not in (tmp_path / "containers/setup").read_bytes()
     assert b"\r" not in (tmp_path / "scripts/prepare").read_bytes()
-    for name in inputs:
-        assert (tmp_path / name).read_bytes() == run_git("cat-file", "blob", f":{name}")
+    assert (tmp_path / stored).read_bytes() == run_git("cat-file", "blob", f":{stored}")
