@@ -45,6 +45,7 @@ validation:
   anchors: warn
 
 exclude_docs: |
+  changelogs/
   operate/grafana-dashboard.json
 
 nav:

@@ -27,7 +27,7 @@ COPY pyproject.toml scripts/constraints.txt ./
 RUN python3 -m venv /opt/javacluster \
     && python3 -c 'import tomllib; print(*tomllib.load(open("pyproject.toml", "rb"))["project"]["dependencies"], sep="\n")' \
         >requirements.txt \
-    && /opt/javacluster/bin/pip install --no-cache-dir --constraint scripts/constraints.txt --requirement requirements.txt \
+    && /opt/javacluster/bin/pip install --no-cache-dir --constraint constraints.txt --requirement requirements.txt \
         'psycopg[binary]' mcp httpx2
 
 # The web page's libraries come from an npm registry: `--build-arg NPM_CONFIG_REGISTRY=...` names your own.

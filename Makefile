@@ -194,7 +194,7 @@ lint-code: $(VENV)/.development linters
 
 .PHONY: docs
 docs: $(VENV)/.development ## build the documentation site in build/site
-	$(BIN)/zensical build --strict --clean
+	$(BIN)/zensical build --config-file .mkdocs.yml --strict --clean
 	@echo 'open build/site/index.html'
 
 .PHONY: release

@@ -16,8 +16,8 @@ end
 
 require "fileutils"
 require "yaml"
-require_relative "boxes/boxes"
-require_relative "boxes/plugin"
+require_relative "scripts/boxes/boxes"
+require_relative "scripts/boxes/plugin"
 
 INVENTORY = File.join(__dir__, "inventory", "vagrant")
 CURRENT = File.join(INVENTORY, "current.yml")

@@ -13,6 +13,7 @@ sys.path.insert(0, str(Path(__file__).parent))  # pip does not put the source tr
 from frontend.bundle import build_or_warn
 
 _NOT_EXAMPLES = shutil.ignore_patterns(".*", "__pycache__", "*.class", "*-results", "target")
+_NOT_BUNDLER = shutil.ignore_patterns(".*", "__pycache__", "node_modules", "*.ts")
 
 
 class BundlingBuild(build_py):
@@ -34,6 +35,12 @@ class BundlingSdist(sdist):
     def run(self) -> None:
         build_or_warn()
         super().run()
+
+    def make_release_tree(self, base_dir: str, files: list[str]) -> None:
+        """Add the folders that the build of a wheel needs beside the packages."""
+        super().make_release_tree(base_dir, files)
+        for folder, ignore in (("examples", _NOT_EXAMPLES), ("frontend", _NOT_BUNDLER)):
+            shutil.copytree(folder, Path(base_dir, folder), ignore=ignore, dirs_exist_ok=True)
 
 
 setup(cmdclass={"build_py": BundlingBuild, "sdist": BundlingSdist})

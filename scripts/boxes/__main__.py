@@ -19,7 +19,9 @@ PROVIDERS = {"libvirt": libvirt, "virtualbox": virtualbox}
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="python3 -m boxes", description="Build a box from a cloud image.")
+    parser = argparse.ArgumentParser(
+        prog="python3 -m scripts.boxes", description="Build a box from a cloud image."
+    )
     parser.add_argument("box", type=Path, help="the file to write")
     parser.add_argument("--provider", required=True, choices=PROVIDERS)
     parser.add_argument("--architecture", required=True, choices=["amd64", "arm64"])

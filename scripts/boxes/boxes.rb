@@ -8,7 +8,7 @@ module Boxes
   # Its message is one line with the remedy.
   class Error < StandardError; end
 
-  ROOT = File.dirname(__dir__)
+  ROOT = File.expand_path("../..", __dir__)
   OWN_BOX, OWN_IMAGE, MIRROR, SHA512 = %w[BOX IMAGE MIRROR SHA512].map { |name| ENV["JAVACLUSTER_#{name}"].to_s }
   KEPT_IN = ENV["HOSTS_BOXES"]
 
@@ -41,7 +41,7 @@ module Boxes
     vm.box = name_for(provider, debian)
     if OWN_BOX.empty?
       # Without either, Vagrant would ask the registry: for a box of this name, or for updates of an old one.
-      vm.box_url = "file://#{File.join(ROOT, 'boxes', 'built-by-vagrant-up.box')}"
+      vm.box_url = "file://#{File.join(__dir__, 'built-by-vagrant-up.box')}"
       vm.box_check_update = false
     elsif own_box_file?
       vm.box_url = OWN_BOX
@@ -96,7 +96,7 @@ module Boxes
     python = find_tool("python3")
     raise Error, "python3 is missing: install Python 3.11 or newer" unless python
 
-    [python, "-m", "boxes", file, "--provider=#{provider}", "--architecture=#{architecture}", "--public-key=#{key}",
+    [python, "-m", "scripts.boxes", file, "--provider=#{provider}", "--architecture=#{architecture}", "--public-key=#{key}",
      "--debian=#{debian}", "--mirror=#{absolute(MIRROR)}", "--image=#{absolute(OWN_IMAGE)}", "--sha512=#{SHA512}"]
   end
 

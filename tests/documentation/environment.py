@@ -12,7 +12,14 @@ from tests.documentation.markdown import GENERATED, REGENERATE, format_table
 from tests.support.repository import ROOT
 
 _OWN_VARIABLE = re.compile(r"\b_?JAVACLUSTER_[A-Z0-9_]+")
-_SOURCES = ("cluster/**/*.py", "playbooks/**/*.py", "boxes/*.py", "boxes/*.rb", "Vagrantfile", "compose.yml")
+_SOURCES = (
+    "cluster/**/*.py",
+    "playbooks/**/*.py",
+    "scripts/boxes/*.py",
+    "scripts/boxes/*.rb",
+    "Vagrantfile",
+    "compose.yml",
+)
 
 _INTRODUCTION = """An option on the command line takes precedence over its variable. No variable changes a
 node's [settings](configuration.md).

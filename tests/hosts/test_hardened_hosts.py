@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import re
-import shutil
 import socket
 from pathlib import Path
 
 import pytest
 
-from tests.hosts.fleet import HELLO, ROOT, Fleet, ansible
+from tests.hosts.fleet import HELLO, Fleet, ansible
 from tests.hosts.hardening import ADMIT, CLIENT, CONTROLLER, HARDEN, Campus
 from tests.hosts.operations import INSTALL
 from tests.support.releases import RELEASES, source_of
+from tests.support.repository import copy_source
 
 OWN_RULES = """
 ufw disable
@@ -38,10 +38,7 @@ def campus(fleet: Fleet, tmp_path_factory: pytest.TempPathFactory) -> Campus:
 
 
 def copy_with_other_harness(target: Path) -> Path:
-    for name in ("cluster", "javacluster", "frontend"):
-        shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__"))
-    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
-        shutil.copy(ROOT / name, target)
+    copy_source(target)
     with (target / "cluster/java/harness/launcher/Launcher.java").open("a") as file:
         file.write("// Another harness.\n")
     return target

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
-from tests.hosts.fleet import INVENTORY, ROOT, eventually
+from tests.hosts.fleet import INVENTORY, eventually
 from tests.hosts.operations import STATE, javacluster, overlay
 from tests.hosts.rolls import changes, releases
+from tests.support.repository import copy_source
 
 
 @pytest.fixture
@@ -34,10 +33,7 @@ def test_a_preview_restarts_no_node(cluster):
 
 
 def test_a_new_release_and_a_changed_setting_reach_all_live_hosts(cluster, tmp_path):
-    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
-        shutil.copy(ROOT / name, tmp_path)
-    for name in ("cluster", "javacluster", "frontend"):
-        shutil.copytree(ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__"))
+    copy_source(tmp_path)
     with (tmp_path / "cluster" / "version.py").open("a") as file:
         file.write("# another release\n")
     cluster.variables["javacluster_source"] = str(tmp_path)

@@ -3,24 +3,18 @@
 from __future__ import annotations
 
 import re
-import shutil
 from pathlib import Path
 
-from tests.hosts.fleet import ROOT, Fleet
+from tests.hosts.fleet import Fleet
 from tests.hosts.operations import select_source
 from tests.hosts.rolls import in_turn, releases
 from tests.support.releases import LAST, RELEASES
+from tests.support.repository import copy_source
 
 
 def changed(tmp_path: Path, suffix: str, service: str = "") -> Path:
     """Make a changed copy of the sources: `suffix` ends the version, `service` the module `node.process`."""
-    source = tmp_path / "source"
-    source.mkdir()
-    for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):
-        shutil.copy(ROOT / name, source)
-    ignored = shutil.ignore_patterns("__pycache__", "node_modules")
-    for name in ("cluster", "javacluster", "frontend"):
-        shutil.copytree(ROOT / name, source / name, ignore=ignored)
+    source = copy_source(tmp_path / "source")
     version = source / "cluster" / "version.py"
     version.write_text(re.sub(r'__version__ = "(.*)"', rf'__version__ = "\1{suffix}"', version.read_text()))
     with (source / "cluster" / "node" / "process.py").open("a") as file:

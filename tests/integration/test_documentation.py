@@ -226,7 +226,7 @@ def test_a_request_that_fails_fails_its_page(tmp_path: Path, page: str, good: bo
 def test_the_site_builds_without_a_warning_and_asks_nobody(tmp_path: Path) -> None:
     shutil.copytree(DOCS, tmp_path / "docs")
     shutil.copy(ROOT / ".mkdocs.yml", tmp_path)
-    command = [sys.executable, "-m", "zensical", "build", "--strict", "--clean"]
+    command = [sys.executable, "-m", "zensical", "build", "--config-file=.mkdocs.yml", "--strict", "--clean"]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=RUN_S, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "No issues found" in done.stdout + done.stderr

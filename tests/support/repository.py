@@ -12,6 +12,15 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 
 
+def copy_source(target: Path) -> Path:
+    """Copy the files that Ansible builds a release from, and return `target`."""
+    for name in ("cluster", "javacluster", "frontend", "scripts"):
+        shutil.copytree(ROOT / name, target / name, ignore=shutil.ignore_patterns("__pycache__"))
+    for name in ("pyproject.toml", "setup.py", "README.md", "LICENSE"):
+        shutil.copy(ROOT / name, target)
+    return target
+
+
 def text_files() -> Iterator[tuple[Path, str]]:
     """Yield each text file that is not ignored, with its content."""
     if not shutil.which("git"):

@@ -109,7 +109,13 @@ def write_script(path, text):
 def build(tmp_path, mirror, *options, path=None, provider="libvirt"):
     (tmp_path / "key.pub").write_text(f"{KEY}\n")
     (tmp_path / "out").mkdir(exist_ok=True)
-    command = [sys.executable, "-m", "boxes", tmp_path / "out" / "debian.box", f"--provider={provider}"]
+    command = [
+        sys.executable,
+        "-m",
+        "scripts.boxes",
+        tmp_path / "out" / "debian.box",
+        f"--provider={provider}",
+    ]
     command += ["--architecture=amd64", f"--public-key={tmp_path / 'key.pub'}", f"--mirror={mirror.url}"]
     environment = {**os.environ, "PATH": str(path or os.environ["PATH"])}
     return subprocess.run([*command, *options], cwd=ROOT, env=environment, capture_output=True, text=True)
@@ -284,7 +290,7 @@ def test_the_lxc_box_needs_a_working_mmdebstrap(tmp_path, tools, installed):
     if installed:
         write_script(tools / "mmdebstrap", "printf 'W: slow\\nE: no such package\\nE: failed\\n' >&2; exit 1")
     (tmp_path / "out").mkdir()
-    command = [ROOT / "boxes" / "build-lxc", tmp_path / "out" / "debian.box", "12", "key.pub"]
+    command = [ROOT / "scripts/boxes/build-lxc", tmp_path / "out" / "debian.box", "12", "key.pub"]
     environment = {"PATH": str(tools), "TMPDIR": str(tmp_path / "out")}
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
     pattern = "no such package.*then retry" if installed else "^mmdebstrap is missing: install"
@@ -312,7 +318,7 @@ def vagrant(tmp_path, mirror):
     """Runs Vagrant on a copy of the project, with libvirt's in-process test driver, which creates nothing."""
     need("vagrant", "qemu-img", "xorriso", "curl")
     project = tmp_path / "project"
-    for name in ("boxes", "inventory/vagrant"):
+    for name in ("scripts/boxes", "inventory/vagrant"):
         shutil.copytree(ROOT / name, project / name, ignore=shutil.ignore_patterns("current.yml"))
     shutil.copy(ROOT / "Vagrantfile", project)
     inherited = {

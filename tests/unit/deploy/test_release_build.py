@@ -60,7 +60,7 @@ HOSTS = {
 @pytest.fixture
 def variables(tmp_path):
     source = tmp_path / "My Projects"
-    for name in ("cluster", "javacluster", "frontend"):
+    for name in ("cluster", "javacluster", "frontend", "scripts"):
         (source / name).mkdir(parents=True)
     (source / "cluster/version.py").write_text('__version__ = "9.9"\n')
     for name in ("pyproject.toml", "setup.py", "scripts/constraints.txt", "README.md", "LICENSE"):

@@ -49,7 +49,7 @@ end
 
 def load(project, remembered=None, script="", **variables):
     """Return the output. With `remembered`, the variables in current.yml, the project has a machine."""
-    for name in ("boxes", "inventory/vagrant"):
+    for name in ("scripts/boxes", "inventory/vagrant"):
         shutil.copytree(ROOT / name, project / name, ignore=shutil.ignore_patterns("current.yml"))
     shutil.copy(ROOT / "Vagrantfile", project)
     if remembered is not None:

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.exhaustive
 def checkout(tmp_path, monkeypatch):
     monkeypatch.delenv("JAVACLUSTER_DIRECTORY")
     shutil.copy(ROOT / "Makefile", tmp_path)
-    for name in ("scripts", "cluster", "pyproject.toml", "setup.py", "scripts/constraints.txt"):
+    for name in ("scripts", "cluster", "pyproject.toml", "setup.py"):
         (tmp_path / name).symlink_to(ROOT / name)
     venv.create(tmp_path / ".venv", symlinks=True)
     (tmp_path / ".venv/bin/javacluster").touch(mode=0o755)

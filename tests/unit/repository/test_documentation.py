@@ -27,7 +27,7 @@ TOP_PAGES = (
     ".github/SECURITY.md",
     "playbooks/README.md",
 )
-PAGES_ALL = sorted([*DOCS.rglob("*.md"), *ROOT.glob("changelogs/*.md"), *(ROOT / name for name in TOP_PAGES)])
+PAGES_ALL = sorted([*DOCS.rglob("*.md"), *(ROOT / name for name in TOP_PAGES)])
 _LINK = re.compile(r"!?\[[^\]]*\]\(([^)\s]+)\)|<img[^>]* src=\"([^\"]+)\"")
 _CITED = re.compile(r"(?<![\w/])(docs/[\w/.-]*\w)(?:#([\w-]+))?")
 _CODE = re.compile(r"```.*?```|`[^`\n]*`|<!--.*?-->", re.DOTALL)
@@ -125,7 +125,8 @@ def test_every_page_is_in_the_sites_navigation() -> None:
     listed = re.findall(
         r"^ +(?:- .*: )?(\S+\.md)$", (ROOT / ".mkdocs.yml").read_text(encoding="utf-8"), re.MULTILINE
     )
-    assert sorted(listed) == sorted(page.relative_to(DOCS).as_posix() for page in DOCS.rglob("*.md"))
+    pages = set(DOCS.rglob("*.md")) - set(DOCS.glob("changelogs/*.md"))
+    assert sorted(listed) == sorted(page.relative_to(DOCS).as_posix() for page in pages)
 
 
 @pytest.mark.parametrize("name", sorted(STATIC))

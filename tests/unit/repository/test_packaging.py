@@ -88,6 +88,7 @@ def host_installation(tmp_path_factory):
     """Run build-wheels with a pip that records; return the constraints and the packages named for hosts."""
     work = tmp_path_factory.mktemp("wheels")
     (work / "cluster").mkdir()
+    (work / "scripts").mkdir()
     for name in (
         "cluster/version.py",
         "pyproject.toml",
@@ -115,6 +116,21 @@ def host_installation(tmp_path_factory):
     environment = {"PATH": os.environ["PATH"]}
     subprocess.run([script, python, work, work / "out", "3.11", "x86_64"], check=True, env=environment)
     return work / "used.txt", (work / "arguments").read_text().partition(".whl")[2].split()
+
+
+@pytest.mark.parametrize("constraints", ["scripts/constraints.txt", "constraints.txt"], ids=["now", "0.11.0"])
+def test_build_wheels_names_a_release_after_the_constraints_of_its_source(tmp_path, constraints):
+    for name in ("cluster", "javacluster", "scripts"):
+        (tmp_path / name).mkdir()
+    for name in ("cluster/version.py", "pyproject.toml", "setup.py"):
+        (tmp_path / name).touch()
+    script = ROOT / "roles/javacluster/files/build-wheels"
+    command = [script, "true", tmp_path, tmp_path / "out", "3.11", "x86_64", "--dry-run"]
+    names = set()
+    for pin in ("attrs==25", "attrs==26"):
+        (tmp_path / constraints).write_text(pin)
+        names.add(subprocess.check_output(command))
+    assert len(names) == 2
 
 
 @pytest.mark.parametrize("platform", CONTROLLERS)

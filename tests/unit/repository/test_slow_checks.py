@@ -1,4 +1,4 @@
-"""The table in .github/CONTRIBUTING.md decides which slow checks a change needs, so no check may drop out of it."""
+"""The table in CONTRIBUTING.md decides which slow checks a change needs, so no check may drop out of it."""
 
 import re
 import subprocess
