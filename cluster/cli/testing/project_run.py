@@ -216,7 +216,7 @@ class ProjectRun:
         settings = self._settings if has_inline_tests else replace(self._settings, tests=())
         assignment = None
         if len(unwanted) < len(pairs) or has_inline_tests:
-            from cluster.cli.testing.io_tests import read_cases  # slow to import
+            from cluster.teaching.cli.assignment_tests import read_cases  # slow to import
 
             assignment = read_cases(project, pairs, settings)
         cases = {
@@ -267,8 +267,8 @@ class ProjectRun:
         return True
 
     def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
-        from cluster.cli.testing.io_tests import run_cases  # slow to import
         from cluster.io_tests.dialogs import lacks_screen
+        from cluster.teaching.cli.assignment_tests import run_cases  # slow to import
         from cluster.teaching.scoring.points.dialogs import offer_dialogs
 
         console = self._console

@@ -8,10 +8,10 @@ import pytest
 from cluster.api.schemas import ProgramResult, ReturnedFile, RunResult
 from cluster.cli.project_tests import ModuleFiles
 from cluster.cli.testing.io_files import find_pairs, read_file_settings
-from cluster.cli.testing.io_tests import read_cases, run_cases
 from cluster.client.errors import Unfinished
 from cluster.errors import ConfigError
 from cluster.projects.model import read_project
+from cluster.teaching.cli.assignment_tests import read_cases, run_cases
 from cluster.wire.jobs import Verdict
 from tests.support.folders import made
 
