@@ -157,4 +157,4 @@ def test_an_automatic_backup_of_up_has_the_grade_and_lowers_none_on_the_platform
         assert student.wait(student.submit({"Main.java": TWICE % 9999})).points == 2
         assert cluster.command("down").code == 0
         with closing(open_read_only(list_backups()[-1])) as backup:
-            assert count_contents(backup).attempts == 2
+            assert count_contents(backup).to_json()["attempts"] == 2

@@ -25,6 +25,7 @@ pytestmark = pytest.mark.exhaustive
 shared = pytest.mark.parametrize("database", [pytest.param("postgres", marks=postgres.needed)], indirect=True)
 
 IMPORTS = """from cluster.api.exercises import Rules
+from cluster.gateway.store.postgres_exercises import ExercisesEngine
 from cluster.teaching.scoring.published.version import decode_version
 from cluster.teaching.exercise_server.store import exercises"""
 OPENS = "engine = connect(); perform(engine); engine.close()"
@@ -85,6 +86,18 @@ def test_the_last_release_reads_todays_encoding_of_its_versions(database):
             todays = encode_version(attrs.evolve(version, rubric=attrs.evolve(version.rubric, warnings=())))
             new, old = (f"decode_version({data!r}).rubric.items" for data in (todays, stored))
             assert last(f"result = {new} == {old}") is True  # decoding adds protection, and keeps the tests
+
+
+def test_each_release_restores_the_others_backup_with_rows_in_the_newest_tables(database, last, tmp_path):
+    database.query("INSERT INTO folder_drafts VALUES ('', 'd', 'Bank', 'a', 0, 0, '')")
+    database.query("INSERT INTO invitations VALUES ('i', 'e', '', 'Eva', 0)")
+    database.back_up(tmp_path / "todays")
+    assert restore_with(last, database, tmp_path / "todays") is None
+    assert (
+        last(f"backup.back_up(Path({str(tmp_path / 'todays')!r}), Path({str(tmp_path / 'its')!r}))") is None
+    )
+    database.restore(tmp_path / "its")
+    assert database.query("SELECT title, name FROM folder_drafts, invitations") == [("Bank", "Eva")]
 
 
 def test_the_last_release_is_locked_out_of_the_store_and_its_backups_until_an_earlier_one_is_restored(
@@ -154,9 +167,9 @@ def test_a_backup_delays_the_lock_out_and_blocks_no_other_work(database, last, l
     with psycopg.connect(database.address) as reader:
         reader.execute("LOCK javacluster, gateways, tallies IN ACCESS SHARE MODE")
         with pytest.raises(UpdateIncomplete, match="a backup"):
-            gateway.do(Lane.EXERCISES, lambda store: store.engine.lock_out_last_release())
-        gateway.do(Lane.EXERCISES, lambda store: exercises.set_rules(store.engine, "e", Rules()))
-    gateway.do(Lane.EXERCISES, lambda store: store.engine.lock_out_last_release())
+            gateway.do(Lane.EXTENSION, lambda store: store.engine.lock_out_last_release())
+        gateway.do(Lane.EXTENSION, lambda store: exercises.set_rules(store.engine, "e", Rules()))
+    gateway.do(Lane.EXTENSION, lambda store: store.engine.lock_out_last_release())
     assert NEWER in last(OPENS)
 
 

@@ -28,17 +28,17 @@ class Lane(enum.Enum):
 
     QUEUE = enum.auto()
     """Changes jobs, callbacks and uploads."""
-    EXERCISES = enum.auto()
-    """Changes exercises, with their drafts, attempts and grades."""
+    EXTENSION = enum.auto()
+    """Changes the tables of the gateway's extensions, such as exercises and grades."""
     LOOKUPS = enum.auto()
     """Reads jobs and uploads. Two queries may see different states."""
-    STUDENTS = enum.auto()
+    VIEWS = enum.auto()
     """Reads a few rows from one snapshot."""
     REPORTS = enum.auto()
-    """Reads whole classes from one snapshot."""
+    """Reads many rows from one snapshot."""
 
 
-READING_LANES = frozenset({Lane.LOOKUPS, Lane.STUDENTS, Lane.REPORTS})
+READING_LANES = frozenset({Lane.LOOKUPS, Lane.VIEWS, Lane.REPORTS})
 
 
 class AsyncStore:

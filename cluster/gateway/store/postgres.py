@@ -70,7 +70,7 @@ class PostgresEngine(PostgresWriter):
         node: int,
         lock: Lock = Lock.QUEUE,
     ) -> None:
-        """With `Lock.EVERYTHING`, its transactions may also change exercises."""
+        """With `Lock.EVERYTHING`, its transactions may also change the tables of extensions."""
         super().__init__(connection, settings, cluster, node)
         self._lock = lock
         self._beginning: _Beginning | None = None

@@ -37,11 +37,11 @@ LOCK = 0x6A636C6A
 
 
 class Lock(enum.Enum):
-    """A transaction's lock, as SQL. `EXERCISES` may be followed by `QUEUE`, and any by `REPLICATION`."""
+    """A transaction's lock, as SQL. `EXTENSION` may be followed by `QUEUE`, and any by `REPLICATION`."""
 
     NONE = "NULL"
     QUEUE = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 1)"
-    EXERCISES = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 2)"
+    EXTENSION = f"pg_advisory_xact_lock_shared({LOCK}), pg_advisory_xact_lock({LOCK}, 2)"
     REPLICATION = f"pg_advisory_xact_lock({LOCK}, 3)"
     EVERYTHING = f"pg_advisory_xact_lock({LOCK})"
 

@@ -9,7 +9,7 @@ from cluster.gateway.store.engine import Engine
 from cluster.gateway.store.lanes import READING_LANES, Lane
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
-from cluster.gateway.store.postgres_extension import ExercisesEngine
+from cluster.gateway.store.postgres_extension import ExtensionEngine
 from cluster.gateway.store.postgres_notifications import Listener
 from cluster.gateway.store.postgres_reads import LookupEngine, SessionPool, SnapshotEngine
 
@@ -30,9 +30,9 @@ class PostgresDatabase:
         self.queue = PostgresEngine(connections[Lane.QUEUE], settings, cluster, node)
         self.engines: dict[Lane, Engine] = {
             Lane.QUEUE: self.queue,
-            Lane.EXERCISES: ExercisesEngine(connections[Lane.EXERCISES], settings, cluster, node),
+            Lane.EXTENSION: ExtensionEngine(connections[Lane.EXTENSION], settings, cluster, node),
             Lane.LOOKUPS: LookupEngine(connections[Lane.LOOKUPS], settings, cluster, self._pool),
-            Lane.STUDENTS: SnapshotEngine(connections[Lane.STUDENTS], settings, cluster, self._pool),
+            Lane.VIEWS: SnapshotEngine(connections[Lane.VIEWS], settings, cluster, self._pool),
             Lane.REPORTS: SnapshotEngine(connections[Lane.REPORTS], settings, cluster, self._pool),
         }
 
@@ -54,4 +54,4 @@ class PostgresDatabase:
         self._pool.close()
 
     def _count_losses(self) -> int:
-        return self.connections[Lane.QUEUE].losses + self.connections[Lane.EXERCISES].losses
+        return self.connections[Lane.QUEUE].losses + self.connections[Lane.EXTENSION].losses

@@ -1,4 +1,4 @@
-"""The PostgreSQL engine that changes exercises, under a lock that jobs and uploads do not take."""
+"""The PostgreSQL engine of the lane `EXTENSION`, whose lock jobs and uploads do not take."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _RECORD_COMMIT = (
 _LAST_COMMIT = "SELECT number FROM tallies WHERE kind = 'commit' AND name = ?"
 
 
-class ExercisesEngine(PostgresWriter):
+class ExtensionEngine(PostgresWriter):
     """Implements `engine.Engine`. Each commit replaces a random number in this node's row of `tallies`."""
 
     def __init__(
@@ -39,7 +39,7 @@ class ExercisesEngine(PostgresWriter):
                 connection.connect()
                 self._verify_session()
             try:
-                connection.begin(Lock.EXERCISES)
+                connection.begin(Lock.EXTENSION)
                 previous = connection.execute(*self._last_commit)
                 yield
                 if connection.wrote:
@@ -58,6 +58,6 @@ class ExercisesEngine(PostgresWriter):
         self._commit_once()
 
     def _look_up_commit(self) -> CommitOutcome:
-        rows = self._read_commit_record(Lock.EXERCISES, self._last_commit)
+        rows = self._read_commit_record(Lock.EXTENSION, self._last_commit)
         (number,) = rows[0] if rows else (None,)
         return self._outcomes.get(number, CommitOutcome.UNKNOWN)

@@ -29,7 +29,7 @@ RUNTIME_TABLES = {
 * `gateways`: the leases. `until` is when one expires, `since` when it was last renewed too late;
   `wrote` is the number of the gateway's last transaction, `level` its `LEVEL`.
 * `sent`: the claimed jobs, each with its lease (`owner`) and the transaction that claimed it (`version`).
-* `tallies`: the counters of `usage`. Rows of the kind `commit` are those of `postgres_exercises`; their
+* `tallies`: the counters of `usage`. Rows of the kind `commit` are those of `postgres_extension`; their
   `version` is -1, so that no gateway reads them as counters, and their `size` is the gateway's `LEVEL`.
 * `later_kinds`: the counters of the kinds of jobs that have one of `LATER_NEEDS`.
 """

@@ -26,7 +26,6 @@ from cluster.config import GatewaySettings
 from cluster.gateway.store import backup, postgres_backup, records
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
-from cluster.gateway.store.postgres_extension import ExercisesEngine
 from cluster.gateway.store.sqlite import SqliteEngine
 
 def connect(kind=PostgresEngine):

@@ -13,7 +13,6 @@ from cluster.config import GatewaySettings
 from cluster.gateway.store import records
 from cluster.gateway.store.postgres import PostgresEngine
 from cluster.gateway.store.postgres_connection import PostgresConnection
-from cluster.gateway.store.postgres_extension import ExercisesEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.work_queue import StoreRequest, WorkQueue
 from cluster.wire.jobs import JobResult, Program, Source, Verdict
@@ -43,7 +42,7 @@ def perform_once(store, work):
 
 
 def increment_counter(store):
-    """Stands for a change of exercises: it is lost unless the transactions exclude each other."""
+    """Stands for a change by an extension: it is lost unless the transactions exclude each other."""
     ((number,),) = store.engine.execute("SELECT number FROM counter")
     store.engine.execute("UPDATE counter SET number = ?", (number + 1,))
     return number
@@ -52,10 +51,10 @@ def increment_counter(store):
 class Actor:
     """A gateway of this release, or of an earlier one."""
 
-    def __init__(self, node, queue, exercises):
+    def __init__(self, node, queue, extension):
         self._node = node
         self._queue = queue
-        self._exercises = exercises
+        self._extension = extension
         self._random = random.Random(node)
         self._known = ["unknown"]
         perform_once(queue, lambda store: store.engine.renew())
@@ -73,7 +72,7 @@ class Actor:
 
             entry = perform_once(self._queue, work)
             history.append(
-                entry | {"node": self._node, "counter": perform_once(self._exercises, increment_counter)}
+                entry | {"node": self._node, "counter": perform_once(self._extension, increment_counter)}
             )
             if operation in {"add", "claim"}:
                 self._known += filter(None, entry["result"])
@@ -124,10 +123,12 @@ class Actor:
 
 
 def main(address, node):
+    from cluster.gateway.store.postgres_exercises import ExercisesEngine  # the last release's name
+
     connection = PostgresConnection(address, time.monotonic, sys.stderr.write)
     store = JobStore(PostgresEngine(connection, SETTINGS, "demo", int(node)))
-    exercises = JobStore(ExercisesEngine(connection.clone(), SETTINGS, "demo", int(node)))
-    actor = Actor(int(node), store, exercises)
+    extension = JobStore(ExercisesEngine(connection.clone(), SETTINGS, "demo", int(node)))
+    actor = Actor(int(node), store, extension)
     print("ready", flush=True)
     sys.stdin.readline()
     print(json.dumps(actor.run()))

@@ -21,7 +21,7 @@ class LaneWorld(GradebookWorld):
         self.used_lanes = set()
         self._stores = stores
         self._held = None
-        self.gateway.store.do_in(Lane.EXERCISES, lambda _store: None)
+        self.gateway.store.do_in(Lane.EXTENSION, lambda _store: None)
 
     def _do_in(self, lane, work):
         done = Deferred()

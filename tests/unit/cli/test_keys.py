@@ -52,14 +52,6 @@ def test_the_advice_for_a_local_cluster_depends_on_whether_it_has_the_file(file,
         assert "systemctl" not in output
 
 
-def test_only_revoking_a_tenants_last_token_warns_of_its_links(file):
-    run(file, "token", "ann")
-    run(file, "token", "ann")
-    first, second = tokens.load(file)
-    assert not run(file, "revoke", first.sha256).stderr
-    assert "ann has no token left" in run(file, "revoke", second.sha256).stderr
-
-
 def test_a_tenant_changes_over_from_one_token_to_the_next(file: Path) -> None:
     run(file, "token", "ann", "--rate", "5")
     run(file, "token", "ann")

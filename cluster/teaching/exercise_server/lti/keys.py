@@ -66,7 +66,7 @@ class KeyLoader:
             Unavailable: the store fails.
         """
         if self._key is None:
-            stored = await commit_or_refuse(self._jobs, Lane.EXERCISES, _read)
+            stored = await commit_or_refuse(self._jobs, Lane.EXTENSION, _read)
             self._key = self._key or ToolKey(*stored)
         return self._key
 

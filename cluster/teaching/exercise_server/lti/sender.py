@@ -65,7 +65,7 @@ class GradeSender:
             now = store.engine.now(local)
             return Claim(lti.claim(store.engine.execute, free, now, now + HOLD_S), POLL_S)
 
-        return self._jobs.store.do_in(Lane.EXERCISES, claim)
+        return self._jobs.store.do_in(Lane.EXTENSION, claim)
 
     async def _deliver(self, grade: ClaimedGrade) -> None:
         platform = self._settings.find(grade.issuer, grade.client_id)
@@ -85,7 +85,7 @@ class GradeSender:
         delay_s = _choose_delay(grade, failure) if failure else 0.0
         local = self._jobs.now()
         await self._jobs.store.do_in(
-            Lane.EXERCISES,
+            Lane.EXTENSION,
             lambda store: lti.release(store.engine.execute, grade, failure, store.engine.now(local), delay_s),
         )
 

@@ -151,5 +151,5 @@ class Lti:
         perform = partial(verified.accept, code=form["code"]) if is_entry else verified.perform
         # A refusal is committed too, so that the nonce is used up.
         return await self._context.offload(
-            request, *await commit_or_refuse(self._jobs, Lane.EXERCISES, perform)
+            request, *await commit_or_refuse(self._jobs, Lane.EXTENSION, perform)
         )

@@ -68,7 +68,7 @@ class Monitor:
 
     def _poll(self) -> Deferred[None]:
         jobs = self._context.jobs
-        measured = jobs.store.do_in(Lane.STUDENTS, partial(self._measure, jobs.now()))
+        measured = jobs.store.do_in(Lane.VIEWS, partial(self._measure, jobs.now()))
         return measured.addCallback(self._update).addErrback(self._report_failure)
 
     def _measure(self, local: float, store: JobStore) -> tuple[Space, str, Backlog]:

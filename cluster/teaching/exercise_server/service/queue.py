@@ -167,7 +167,7 @@ class AttemptQueue:
             self._students.key, claimed = found
             return Claim(claimed, POLL_S)
 
-        return self._jobs.store.do_in(Lane.EXERCISES, claim).addCallback(keep_key)
+        return self._jobs.store.do_in(Lane.EXTENSION, claim).addCallback(keep_key)
 
     async def _complete(self, attempt: ClaimedAttempt) -> None:
         window = self._regrades if attempt.is_regrade else self._attempts
@@ -220,7 +220,7 @@ class AttemptQueue:
 
         encoded = msgspec.msgpack.encode(graded.results)
         result = GradedAttempt(attempt, graded.results.public, encoded, graded.is_free, graded.doubt)
-        await self._jobs.store.do_in(Lane.EXERCISES, Batched(self._store_results, (result, self._jobs.now())))
+        await self._jobs.store.do_in(Lane.EXTENSION, Batched(self._store_results, (result, self._jobs.now())))
         if not attempt.is_regrade:
             self._wake_waiters([_name_attempt(attempt.student, attempt.number)])
 
@@ -260,7 +260,7 @@ class AttemptQueue:
             store.engine.notify(Topic.GRADED, names)
 
         with suppress(StorageError):  # the result will tell the student
-            await self._jobs.store.do_in(Lane.EXERCISES, write)
+            await self._jobs.store.do_in(Lane.EXTENSION, write)
             self._wake_waiters(names)
 
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
@@ -268,7 +268,7 @@ class AttemptQueue:
         self._postponed.add(attempt)
         postpone = regrades.postpone if attempt.is_regrade else attempts.postpone
         return self._jobs.store.do_in(
-            Lane.EXERCISES,
+            Lane.EXTENSION,
             lambda store: postpone(store.engine.execute, attempt, store.engine.now(now) + delay_s, tries),
         )
 

@@ -145,7 +145,7 @@ class Students:
             Unavailable: the store fails.
         """
         if not self.key:
-            loaded = self._jobs.store.do_in(Lane.EXERCISES, Batched(_read_key, None))
+            loaded = self._jobs.store.do_in(Lane.EXTENSION, Batched(_read_key, None))
             self.key = await shielded(loaded.addErrback(unavailable))
 
     def sign(self, credential: AnyCredential) -> str:
@@ -204,7 +204,7 @@ class Students:
         self._access.spend_own(caller, READS, *_RATES[READS])
         batch = CourseViewBatch(credential.course, self._access.has_tenant, self.sign)
         work = Batched(batch, ViewRequest(credential, self._jobs.now()))
-        return cast(CourseView, await self._receive(self._jobs.store.do_in(Lane.STUDENTS, work)))
+        return cast(CourseView, await self._receive(self._jobs.store.do_in(Lane.VIEWS, work)))
 
     def charge(self, request: Request, kind: str, count: int) -> None:
         """Count an authenticated request as this many more; later ones wait for that."""
@@ -246,7 +246,7 @@ class Students:
             Unavailable: the store fails.
         """
         request = StudentRequest(credential, asked, self._read_clocks())
-        return cast(T, await self._receive(self._begin(Lane.STUDENTS, operation, request)))
+        return cast(T, await self._receive(self._begin(Lane.VIEWS, operation, request)))
 
     async def write(
         self,
@@ -277,12 +277,12 @@ class Students:
                 for name in (owner, claim.link):
                     self.first_arrivals.forget(name, claim.digest, before=before)
             if is_retry and _is_forbidden(result):  # the exercise may have opened since
-                return self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, arrival))
+                return self._begin(Lane.EXTENSION, operation, StudentRequest(credential, work, arrival))
             return result
 
         moment = Moment(first, arrival.monotonic - (arrival.unix - first))
         # On the store's result, which also comes if the client has left: leaving must not reserve a time.
-        stored = self._begin(Lane.EXERCISES, operation, StudentRequest(credential, work, moment))
+        stored = self._begin(Lane.EXTENSION, operation, StudentRequest(credential, work, moment))
         with self._give_receipt(request, claim, first):
             return cast(T, await self._receive(stored.addCallback(settle)))
 
@@ -307,10 +307,10 @@ class Students:
     async def amend(self, credential: Credential, operation: Operation[AskedT, None], asked: AskedT) -> None:
         """Write something for which no deadline counts; see `read`."""
         request = StudentRequest(credential, asked, self._read_clocks())
-        await self._receive(self._begin(Lane.EXERCISES, operation, request))
+        await self._receive(self._begin(Lane.EXTENSION, operation, request))
 
     def _begin(self, lane: Lane, operation: Operation[Any, Any], request: StudentRequest) -> Deferred[object]:
-        batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXERCISES)
+        batch = StudentBatch(operation, self._access.has_tenant, is_writing=lane is Lane.EXTENSION)
         return self._jobs.store.do_in(lane, Batched(batch, request))
 
     async def _receive(self, stored: Deferred[object]) -> object:

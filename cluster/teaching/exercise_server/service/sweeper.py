@@ -41,7 +41,7 @@ class Sweeper:
 
     async def _sweep(self) -> None:
         while self._timer.running and await self._jobs.store.do_in(
-            Lane.EXERCISES, partial(_sweep_batch, self._waits, self._jobs.now())
+            Lane.EXTENSION, partial(_sweep_batch, self._waits, self._jobs.now())
         ):
             pass
 

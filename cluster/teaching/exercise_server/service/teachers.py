@@ -114,7 +114,7 @@ class TeacherCall:
     async def transact(self, work: Callable[[Transaction], T], *, is_reading: bool = False) -> T:
         """Do work in a transaction. An `HttpProblem` rolls nothing back, so it must precede the writes."""
         is_snapshot = is_reading or self.is_reading or self.is_dry_run
-        return await self._do_in(Lane.REPORTS if is_snapshot else Lane.EXERCISES, work)
+        return await self._do_in(Lane.REPORTS if is_snapshot else Lane.EXTENSION, work)
 
     async def on_exercise(self, exercise: str, work: Callable[[Scope], T], *, is_reading: bool = False) -> T:
         """Do work on an exercise, or on its course that the query names; see `with_current_grades`."""
@@ -153,7 +153,7 @@ class TeacherCall:
             record_stale(transaction.execute, stale, transaction.now)
 
         while isinstance(found := await self.transact(attempt, is_reading=is_reading), Selection):
-            await self._do_in(Lane.EXERCISES, partial(record, found))
+            await self._do_in(Lane.EXTENSION, partial(record, found))
         return found[0]
 
     async def delete(self, response: T, deletion: Deletion) -> T:
@@ -175,7 +175,7 @@ class TeacherCall:
         local = self.context.jobs.now()
 
         def begin(engine: Engine) -> T:
-            if lane is Lane.EXERCISES:  # a repeated change may find nothing left to write
+            if lane is Lane.EXTENSION:  # a repeated change may find nothing left to write
                 engine.require_replication()
             return work(Transaction(engine, self, engine.now(local)))
 

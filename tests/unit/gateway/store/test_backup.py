@@ -17,8 +17,6 @@ from cluster.gateway.store.backup import back_up, restore
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.tables import Contents
-from cluster.teaching.api.exercises import Rules
-from cluster.teaching.exercise_server.store import exercises
 from cluster.version import LEVEL
 from tests.support.store.job_store import (
     NO_EXPIRY,
@@ -137,7 +135,7 @@ def write_backup(store, backup, *, sealed=True):
     assert back_up(store, backup) == Contents(2, 1, 1)
     if not sealed:
         with closing(sqlite3.connect(backup)) as database:
-            database.executescript("DROP TABLE backup_seal; DROP TABLE later_seal")
+            database.executescript("DROP TABLE backup_seal; DROP TABLE IF EXISTS later_seal")
 
 
 def change_byte(path, part):
@@ -201,24 +199,3 @@ def test_a_backup_of_format_1_is_verified_and_restored(store, tmp_path):
         old.execute("UPDATE endings SET data = substr(data, 2)")
     with pytest.raises(StorageError, match="damaged job"):
         restore(tmp_path / "old", store)
-
-
-def test_exercises_survive_a_restore_and_are_sealed(store, tmp_path):
-    jobs = open_store(store)
-    record = exercises.ExerciseRecord(
-        "e", "ann", "bank", exercises.VersionRecord(1, "Bank", 10.0, True), Rules()
-    )
-    with jobs.transaction():
-        exercises.add_version(jobs.engine, record, b"the content")
-        key = exercises.read_key(jobs.engine.execute)
-    jobs.engine.close()
-    back_up(store, tmp_path / "backup")
-    store.unlink()
-    restore(tmp_path / "backup", store)
-    execute = open_store(store).engine.execute
-    assert (exercises.read_version(execute, "e", 1), exercises.read_key(execute)) == (b"the content", key)
-    (tmp_path / "backup").write_bytes(
-        (tmp_path / "backup").read_bytes().replace(b"the content", b"the cOntent")
-    )
-    with pytest.raises(StorageError, match="checksum is wrong"):
-        restore(tmp_path / "backup", tmp_path / "other")

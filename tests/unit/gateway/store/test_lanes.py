@@ -56,15 +56,15 @@ def test_lock_of_the_whole_store_blocks_all_writers_and_no_reader(lanes, server)
     lanes(1).do(Lane.QUEUE, count_jobs)
     with psycopg.connect(server.address) as earlier:
         earlier.execute(f"SELECT pg_advisory_xact_lock({LOCK})")
-        assert list_blocked(lanes(2)) == {Lane.QUEUE, Lane.EXERCISES}
+        assert list_blocked(lanes(2)) == {Lane.QUEUE, Lane.EXTENSION}
 
 
-def test_change_of_exercises_can_lock_the_uploads_too(lanes):
-    holder = lanes(1).stores[Lane.EXERCISES]
+def test_change_by_an_extension_can_lock_the_uploads_too(lanes):
+    holder = lanes(1).stores[Lane.EXTENSION]
     with holder.transaction():
         holder.engine.lock_queue()
         count_jobs(holder)
-        assert list_blocked(lanes(2)) == {Lane.QUEUE, Lane.EXERCISES}
+        assert list_blocked(lanes(2)) == {Lane.QUEUE, Lane.EXTENSION}
 
 
 def check_snapshot(reader, writer):
@@ -89,7 +89,7 @@ def test_report_reads_one_snapshot_of_sqlite_while_jobs_are_added(tmp_path):
         check_snapshot(JobStore(reader), JobStore(writer))
 
 
-@pytest.mark.parametrize("lane", [Lane.EXERCISES, *READERS])
+@pytest.mark.parametrize("lane", [Lane.EXTENSION, *READERS])
 def test_lane_recovers_from_more_errors_than_the_pool_has_sessions(lanes, lane):
     gateway = lanes()
     for _error in range(len(READERS) + 1):
@@ -102,7 +102,7 @@ def test_lane_recovers_from_more_errors_than_the_pool_has_sessions(lanes, lane):
 
 def test_readers_report_an_outage_and_return_after_it(lanes, server):
     gateway = lanes()
-    gateway.do(Lane.STUDENTS, count_jobs)
+    gateway.do(Lane.VIEWS, count_jobs)
     server.stop()
     try:
         for lane in READERS:
@@ -119,10 +119,10 @@ def test_readers_leave_their_server_when_a_writer_has_lost_it(lanes):
 
     gateway = lanes()
     gateway.do(Lane.QUEUE, count_jobs)
-    before = {gateway.do(Lane.STUDENTS, read_process) for _read in range(10)}
+    before = {gateway.do(Lane.VIEWS, read_process) for _read in range(10)}
     assert len(before) <= len(READERS)
     gateway.database.connections[Lane.QUEUE].close()
-    assert gateway.do(Lane.STUDENTS, read_process) not in before
+    assert gateway.do(Lane.VIEWS, read_process) not in before
 
 
 @pooler_needed

@@ -107,7 +107,7 @@ def test_each_acknowledged_step_has_the_result_of_the_model(lanes, server, monke
         runs = [start_earlier_gateway(stack, server, earlier)] if earlier else []
         gateways = {node: lanes(node, proxy.address, SETTINGS).stores for node in range(3)}
         runs += [
-            Actor(node, stores[Lane.QUEUE], stores[Lane.EXERCISES]).run for node, stores in gateways.items()
+            Actor(node, stores[Lane.QUEUE], stores[Lane.EXTENSION]).run for node, stores in gateways.items()
         ]
         proxy.should_cut = lambda: chance.random() < CUT_PROBABILITY
         history = []

@@ -1,12 +1,10 @@
 """Backups of a store in PostgreSQL, and the move of a SQLite store into it."""
 
 import os
-import sqlite3
 import threading
 from contextlib import closing
 from pathlib import Path
 
-import psycopg
 import pytest
 
 from cluster.errors import StorageError
@@ -14,73 +12,21 @@ from cluster.gateway.store import backup as backups
 from cluster.gateway.store import postgres_backup
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
-from cluster.gateway.store.tables import Contents, list_current_tables
-from tests.support.releases import ROOT
+from cluster.gateway.store.tables import Contents
 from tests.support.store import postgres
+from tests.support.store.backup_host import host_fixture, read_rows, write_file  # noqa: F401 (fixture)
 from tests.support.store.job_store import NO_EXPIRY, SETTINGS, add, check_release_0_2_1, claim, job
 
 pytestmark = [pytest.mark.exhaustive, postgres.needed, pytest.mark.usefixtures("gateway")]
 
 HERE = Path(__file__).parent
-TERM = ROOT / "tests/releases/stores/0.5.0-sqlite.sql"
-RECORDED = [
-    HERE / "jobs-format-1.sql",
-    HERE / "jobs-0.2.1-sqlite.sql",
-    *sorted(TERM.parent.glob("*-sqlite.sql")),
-]
-
-
-class Host:
-    """The commands of a gateway that is configured for the database."""
-
-    def __init__(self, server, folder):
-        self.address = server.address
-        self.store = folder / "state/jobs.sqlite"
-        self.store.parent.mkdir()
-
-    def back_up(self, file):
-        with postgres_backup.connect(self.address, "demo") as database:
-            return postgres_backup.back_up(database, file)
-
-    def restore(self, file, cluster="demo", **options):
-        with postgres_backup.connect(self.address, cluster) as database:
-            return postgres_backup.restore(file, database, self.store, **options)
-
-    def query(self, statement):
-        with psycopg.connect(self.address, autocommit=True) as admin:
-            cursor = admin.execute(statement)
-            return cursor.fetchall() if cursor.description else None
-
-    def list_tables(self):
-        return self.query("SELECT tablename FROM pg_tables WHERE schemaname = 'public'")
-
-
-@pytest.fixture
-def host(server, tmp_path):
-    return Host(server, tmp_path)
-
-
-def write_file(path, dump, changes=""):
-    with closing(sqlite3.connect(path)) as database:
-        database.executescript(dump.read_text(encoding="utf-8") + changes)
-    return path
+RECORDED = [HERE / "jobs-format-1.sql", HERE / "jobs-0.2.1-sqlite.sql"]
 
 
 def write_jobs(path, *names):
     with closing(SqliteEngine(path, SETTINGS)) as engine:
         add(JobStore(engine), *(job(name, key=name) for name in names))
     return path
-
-
-def read_rows(path):
-    """Return the rows of all tables, after a migration to this release."""
-    with closing(SqliteEngine(path, SETTINGS)) as engine:
-        engine.execute("UPDATE progress SET life = 0")
-        engine.execute("DELETE FROM lti_nonces WHERE nonce = ?", (backups.RESTORED,))
-        return {
-            table: set(engine.execute(f"SELECT {', '.join(columns)} FROM {table}"))
-            for table, columns in list_current_tables().items()
-        }
 
 
 @pytest.mark.parametrize("dump", RECORDED, ids=lambda path: path.stem)
@@ -96,30 +42,6 @@ def test_a_recorded_store_has_the_same_rows_after_a_move_there_and_back(host, tm
 def test_jobs_keys_callbacks_and_uploads_of_release_0_2_1_work_after_the_move(host, gateway, tmp_path):
     host.restore(write_file(tmp_path / "old", HERE / "jobs-0.2.1-sqlite.sql"))
     check_release_0_2_1(gateway(settings=NO_EXPIRY))
-
-
-def test_each_generated_id_continues_after_the_restored_ones(host, tmp_path):
-    contents, _kept = host.restore(write_file(tmp_path / "term", TERM))
-    assert contents.describe().endswith(
-        f" exercises, {host.query('SELECT count(*) FROM attempts')[0][0]} attempts"
-    )
-    identities = "SELECT table_name, column_name FROM information_schema.columns WHERE is_identity = 'YES'"
-    for table, column in host.query(identities):
-        next_id = f"nextval(pg_get_serial_sequence('{table}', '{column}'))"
-        assert host.query(f"SELECT {next_id} > coalesce(max({column}), 0) FROM {table}") == [(True,)], table
-
-
-@pytest.mark.parametrize("is_move", [False, True])
-def test_a_restore_has_the_platforms_grades_compared_and_a_move_does_not(host, tmp_path, is_move):
-    host.restore(write_file(host.store if is_move else tmp_path / "term", TERM))
-    assert bool(host.query(f"SELECT 1 FROM lti_nonces WHERE nonce = '{backups.RESTORED}'")) != is_move
-
-
-def test_deletions_cascade_after_a_restore(host, tmp_path):
-    host.restore(write_file(tmp_path / "term", TERM))
-    assert host.query("SELECT 1 FROM drafts")
-    host.query("DELETE FROM exercises")
-    assert not host.query("SELECT 1 FROM drafts")
 
 
 def test_event_ids_of_a_pending_job_keep_rising(host, gateway, tmp_path):
@@ -143,16 +65,6 @@ def test_the_gateways_own_file_is_moved_with_its_log_and_set_aside(host, gateway
     assert os.listdir(host.store.parent) == [kept.name]
     assert claim(gateway()) == ["a"]
     assert read_rows(kept / host.store.name)["jobs"]
-
-
-def test_a_database_with_only_generated_keys_counts_as_empty(host, gateway, tmp_path):
-    jobs = gateway()
-    with jobs.transaction():
-        jobs.engine.execute("INSERT INTO exercise_key VALUES (?)", (b"generated",))
-    jobs.engine.close()
-    term = write_file(tmp_path / "term", TERM)
-    host.restore(term)
-    assert set(host.query("SELECT data FROM exercise_key")) == read_rows(term)["exercise_key"]
 
 
 def test_a_database_with_data_is_replaced_only_on_request_and_its_data_is_kept(host, gateway, tmp_path):
@@ -197,27 +109,6 @@ def test_a_restore_waits_for_the_lease_of_a_killed_gateway(host, gateway, tmp_pa
         postgres_backup.time, "sleep", lambda _s: host.query("UPDATE gateways SET until = until - 10")
     )
     assert host.restore(write_jobs(tmp_path / "file", "b"))[0] == Contents(1, 0, 0)
-
-
-@pytest.mark.parametrize(
-    ("changes", "message"),
-    [
-        ("UPDATE drafts SET revision = 'a' || char(0);", r"(?s)0x00.*drafts"),
-        ("UPDATE drafts SET saved = 'noon';", "`drafts` has the wrong type"),
-        ("UPDATE drafts SET revision = x'00';", "`drafts` has the wrong type"),
-        ("UPDATE attempts SET tries = 0.5;", "`attempts`"),
-        ("DELETE FROM attempts;", "foreign key"),
-        ("ALTER TABLE drafts ADD COLUMN wish TEXT;", r"newer release \(it has drafts.wish\)"),
-        ("CREATE TABLE wishes (wish TEXT);", r"newer release \(it has wishes\)"),
-    ],
-)
-def test_a_backup_that_cannot_be_loaded_whole_leaves_the_database_without_tables(host, changes, message):
-    write_file(host.store, TERM, changes)
-    with pytest.raises(StorageError, match=message):
-        host.restore(host.store)
-    assert host.list_tables() == []
-    assert host.store.exists()
-    assert not list(host.store.parent.glob("[.b]*"))
 
 
 def test_a_value_that_the_database_changes_fails_the_verification(host, gateway, tmp_path):
@@ -268,14 +159,6 @@ def test_a_backup_names_the_tables_and_columns_that_it_leaves_out(host, gateway,
     assert host.back_up(tmp_path / "backup") == (Contents(1, 0, 0), ["jobs.wish", "wishes"])
 
 
-def test_a_database_that_release_0_4_0_used_last_is_backed_up(host, server, tmp_path):
-    server.run("psql", "--quiet", "-1", "-v", "ON_ERROR_STOP=1", "-f", TERM.with_name("0.4.0-postgres.sql"))
-    host.query("UPDATE javacluster SET cluster = 'demo'")
-    contents, unknown = host.back_up(tmp_path / "backup")
-    assert [(contents.attempts,)] == host.query("SELECT count(*) FROM attempts")
-    assert unknown == []
-
-
 def test_a_database_that_no_gateway_has_used_has_no_backup(host, tmp_path):
     with pytest.raises(StorageError, match="no gateway has used it"):
         host.back_up(tmp_path / "backup")
@@ -284,5 +167,5 @@ def test_a_database_that_no_gateway_has_used_has_no_backup(host, tmp_path):
 @postgres.pooler_needed
 def test_backup_and_restore_work_through_pgbouncer(host, server, tmp_path):
     with postgres.pooled(server) as host.address:
-        contents, _kept = host.restore(write_file(tmp_path / "term", TERM))
+        contents, _kept = host.restore(write_file(tmp_path / "old", RECORDED[-1]))
         assert host.back_up(tmp_path / "backup") == (contents, [])

@@ -49,7 +49,7 @@ def test_new_connection_reads_only_replicated_commits(gateway: Open, replication
     assert request.result(DEADLINE_S)[0].id == "a"
 
 
-@pytest.mark.parametrize("lane", [Lane.EXERCISES, Lane.LOOKUPS, Lane.STUDENTS])
+@pytest.mark.parametrize("lane", [Lane.EXTENSION, Lane.LOOKUPS, Lane.VIEWS])
 def test_first_read_of_each_lane_waits_for_replication(lanes, replication, lane):
     stores = lanes().stores
     add(stores[Lane.QUEUE], job("a"))
@@ -60,12 +60,13 @@ def test_first_read_of_each_lane_waits_for_replication(lanes, replication, lane)
     assert request.result(DEADLINE_S)[0].id == "a"
 
 
-def test_change_of_exercises_whose_wait_is_cancelled_is_confirmed_once_after_replication(lanes, replication):
+def test_extensions_change_whose_wait_is_cancelled_is_confirmed_once_after_replication(lanes, replication):
     def add_key(store):
-        store.engine.execute("INSERT INTO exercise_key VALUES (?)", (b"key",))
-        return len(store.engine.execute("SELECT 1 FROM exercise_key").fetchall())
+        store.engine.execute("INSERT INTO keys VALUES (?)", (b"key",))
+        return len(store.engine.execute("SELECT 1 FROM keys").fetchall())
 
-    store = lanes().stores[Lane.EXERCISES]
+    store = lanes().stores[Lane.EXTENSION]
+    perform(store, [lambda store: store.engine.execute("CREATE TABLE keys (data BYTEA)")])
     perform(store, [add_key])
     replication.stall()
     request = replication.threads.submit(perform, store, [add_key])

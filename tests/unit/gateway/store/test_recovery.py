@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sqlite3
-from contextlib import suppress
 
 import attrs
 import pytest
@@ -15,16 +14,9 @@ from cluster.gateway.store.probe import check_writable, read_backlog
 from cluster.gateway.store.records import CallbackState
 from cluster.gateway.store.sqlite import SqliteEngine
 from cluster.gateway.store.store import JobStore
+from tests.support.store.faults import check_recovery, store_fixture  # noqa: F401 (fixture)
 from tests.support.store.job_store import add, add_one, claim, end_one, ending, hash_of, job
-from tests.support.store.postgres import needed, pooled, pooler_needed
 from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
-from tests.support.teaching.exercise_transactions import LIFE_OF_AN_EXERCISE
-
-EXECUTIONS = 3
-"""A session prepares a statement at its first execution, and each error ends the session."""
-
-POSTGRES_FAULT = "DO $$ BEGIN PERFORM pg_sleep(0.01); RAISE disk_full; END $$"
-"""Fails after the gateway has pipelined the next statements, which the server then skips."""
 
 
 def add_job(store, name):
@@ -94,78 +86,9 @@ LIFE_OF_A_JOB = (
 )
 
 
-class FaultInjector:
-    """Makes the database fail at a transaction's first write, or at its first statement if it only reads."""
-
-    def __init__(self, store):
-        self._engine = store.engine
-        self._is_sqlite = isinstance(store.engine, SqliteEngine)
-        self._execute = store.engine.execute
-        self._is_armed = False
-        self._store = store
-        store.engine.execute = self._execute_with_fault
-        store._execute = self._execute_with_fault
-
-    def _inject(self):
-        self._is_armed = False
-        self._execute("INSERT INTO progress SELECT * FROM absent" if self._is_sqlite else POSTGRES_FAULT)
-
-    def _execute_with_fault(self, statement, parameters=()):
-        if self._is_armed and statement.startswith(("INSERT", "UPDATE", "DELETE")):
-            self._inject()
-        return self._execute(statement, parameters)
-
-    def fail(self, work, name):
-        with pytest.raises(StorageError), self._store.transaction():
-            self._is_armed = True
-            work(self._store, name)
-            if self._is_armed:
-                self._inject()
-
-
-@pytest.fixture(
-    params=[
-        "sqlite",
-        pytest.param("postgres", marks=[pytest.mark.exhaustive, needed]),
-        pytest.param("pgbouncer", marks=[pytest.mark.exhaustive, needed, pooler_needed]),
-    ]
-)
-def store(request, tmp_path):
-    settings = GatewaySettings()
-    if request.param == "sqlite":
-        store = JobStore(SqliteEngine(tmp_path / "jobs", settings))
-        store.engine.execute("PRAGMA synchronous = OFF")
-        yield store
-        store.engine.close()
-    elif request.param == "postgres":
-        yield request.getfixturevalue("gateway")(settings=settings)
-    else:
-        with pooled(request.getfixturevalue("server")) as address:
-            yield request.getfixturevalue("gateway")(address=address, settings=settings)
-
-
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("transactions", [LIFE_OF_A_JOB, LIFE_OF_AN_EXERCISE], ids=["jobs", "exercises"])
-def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(
-    store, transactions
-):
-    injector = FaultInjector(store)
-    for failing in range(EXECUTIONS):
-        names = [f"{failing}-{number}" for number in range(failing + 1)]
-        for work in transactions:
-            with suppress(LookupError), store.transaction():
-                read_backlog(store)
-                raise LookupError
-            for name in names:
-                if name == names[-1]:
-                    injector.fail(work, name)
-                with store.transaction():
-                    work(store, name)
-    add(store, job("last"))
-    assert claim(store) == ["last"]
-    assert store.totals().pending == 1
-    assert store.list_files("") == []
-    store.validate()
+def test_store_recovers_from_an_error_in_each_of_the_first_executions_of_each_transaction(store):
+    check_recovery(store, LIFE_OF_A_JOB)
 
 
 def test_sqlite_recovers_from_a_failed_rollback(tmp_path):

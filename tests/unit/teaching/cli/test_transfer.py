@@ -3,7 +3,10 @@
 import json
 
 import pytest
+from click.testing import CliRunner
 
+from cluster.cli import main
+from cluster.config import tokens
 from cluster.errors import StorageError
 from cluster.gateway.store import uploads
 from cluster.gateway.store.tables import list_current_tables
@@ -176,3 +179,16 @@ def test_full_quota_is_a_warning_and_does_not_keep_the_data_hidden(world):
     world.configure(BOTH, exercises_bytes=4096)
     assert "the quota for exercises is full" in world.transfer("--to", "bob", "--yes").stderr
     assert world.list_names("bob") == ["week1"]
+
+
+def test_only_revoking_a_tenants_last_token_warns_of_its_links(tmp_path):
+    file = tmp_path / "tokens.yml"
+
+    def run(*arguments):
+        return CliRunner().invoke(main, ["keys", *arguments, "--file", str(file)])
+
+    run("token", "ann")
+    run("token", "ann")
+    first, second = tokens.load(file)
+    assert not run("revoke", first.sha256).stderr
+    assert "ann has no token left" in run("revoke", second.sha256).stderr
