@@ -59,7 +59,7 @@ bench: system $(VENV)/.runtime ## compare a cluster with the fastest plain comma
 
 .PHONY: soak
 soak: system $(VENV)/.runtime ## soak test: check one node for resource leaks during 10,000 jobs
-	@$(BIN)/javacluster soak
+	@$(BIN)/python -m tests.manual.benchmarks.soak
 
 .PHONY: drill
 drill: system $(VENV)/.runtime ## fault injection test of a cluster under load; MINUTES=10 SEED=1

@@ -109,8 +109,8 @@ HELP_SECTIONS = {
 
 RARE_COMMANDS = {
     "To benchmark and test a cluster": {
-        **dict.fromkeys(("bench", "soak"), _Entry("cluster.cli.bench", systems=LINUX)),
-        **dict.fromkeys(("drill", "capacity", "pressure"), _Entry("cluster.cli.drill", systems=LINUX)),
+        "bench": _Entry("cluster.cli.bench", systems=LINUX),
+        "drill": _Entry("cluster.cli.drill", systems=LINUX),
     },
     "For the Helm chart": {"kubernetes": _Entry("cluster.cli.kubernetes", systems=LINUX)},
 }

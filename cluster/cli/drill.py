@@ -1,28 +1,22 @@
-"""The commands `drill`, `capacity` and `pressure`: test a cluster under faults, load and overload."""
+"""The command `drill`, which tests a cluster under load and faults."""
 
 from __future__ import annotations
 
 import contextlib
 import shlex
 import shutil
-import signal
-import sys
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import click
 
-from cluster.local.cluster import PEERS_MAX
-from cluster.tools.bench.temporary import temporary_directory
+from cluster.tools.bench import BASE_PORT_MAX
+from cluster.tools.bench.temporary import exit_on_sigterm, temporary_directory
 from cluster.tools.drill.runner import Drill, Plan, summary
 from cluster.tools.drill.schedule import SELECTIONS
 from cluster.tools.reports import format_json
-from tests.manual.benchmarks.pressure import measure_pressure
-from tests.manual.benchmarks.pressure_report import format_lines
-from tests.support.capacity.measure import format_line, measure
 
-MAX_PORT = 65535 - 10 * PEERS_MAX - 1000
 DEFAULT = Plan()
 log = partial(click.echo, err=True)
 
@@ -70,7 +64,7 @@ EXIT_VIOLATION = 1
     "drill also restarts the database.",
 )
 @click.option("--start-database", metavar="COMMAND", help="Command that starts that database, and returns.")
-@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=DEFAULT.base_port)
+@click.option("--base-port", type=click.IntRange(1024, BASE_PORT_MAX), default=DEFAULT.base_port)
 @click.option(
     "--cuts/--no-cuts",
     default=DEFAULT.cuts,
@@ -101,7 +95,7 @@ def drill(
     fault within 30 s.
     """
     commands = _database_commands(jobs_store, stop_database, start_database)
-    _exit_on_sigterm()
+    exit_on_sigterm()
     plan = Plan(jobs_store=str(jobs_store or ""), **options)
     place = output or Path(f"drill-{plan.seed}")
     place.mkdir(parents=True, exist_ok=True)
@@ -135,64 +129,8 @@ def _database_commands(
     return commands
 
 
-def _exit_on_sigterm() -> None:
-    """Make SIGTERM end the command as Ctrl-C does, so that everything it started is stopped, too."""
-    signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
-
-
 def _keep_logs(cluster: Path, place: Path) -> None:
     for logs in cluster.glob("node-*/log"):
         shutil.copytree(logs, place / logs.parent.name, dirs_exist_ok=True)
         with contextlib.suppress(FileNotFoundError):  # the output of a node that ended by itself
             shutil.copy(logs.parent / "output.log", place / logs.parent.name)
-
-
-@click.command(context_settings={"show_default": True})
-@click.option(
-    "--workers",
-    type=click.IntRange(1, 200),
-    multiple=True,
-    default=(1, 10, 100),
-    help="Number of simulated workers. Repeat the option to measure several numbers.",
-)
-@click.option("--seconds", type=click.FloatRange(1, 600), default=10.0)
-@click.option("--base-port", type=click.IntRange(1024, 65000), default=17000)
-@click.option("--http", is_flag=True, help="Send the jobs over HTTP, not from the gateway itself.")
-@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
-def capacity(workers: tuple[int, ...], seconds: float, base_port: int, *, http: bool, as_json: bool) -> None:
-    """Measure how much CPU time the leader needs for a job.
-
-    The result also has the time of the gateway. The jobs go to simulated workers that run nothing.
-    """
-    _exit_on_sigterm()
-    figures = []
-    for count in workers:
-        figures.append(measure(count, seconds, base_port, log, http=http))
-        if not as_json:
-            click.echo(format_line(figures[-1]))
-    if as_json:
-        click.echo(format_json(figures))
-
-
-@click.command(context_settings={"show_default": True})
-@click.option(
-    "--factor",
-    type=click.FloatRange(1.5, 100),
-    default=10.0,
-    help="Load, as a multiple of the cluster's capacity.",
-)
-@click.option("--seconds", type=click.FloatRange(5, 3600), default=60.0, help="Duration of the overload.")
-@click.option("--base-port", type=click.IntRange(1024, MAX_PORT), default=20000)
-@click.option("--json", "as_json", is_flag=True, help="Print JSON.")
-@click.pass_context
-def pressure(ctx: click.Context, factor: float, seconds: float, base_port: int, *, as_json: bool) -> None:
-    """Measure a cluster under overload.
-
-    The command measures refusals and accepted jobs, a tenant that sends too much, and clients that
-    disconnect. Exits with 1 if the cluster broke a guarantee of its documentation.
-    """
-    _exit_on_sigterm()
-    measured = measure_pressure(factor, seconds, base_port, log)
-    click.echo(format_json(measured) if as_json else "\n".join(format_lines(measured)))
-    if measured.broken():
-        ctx.exit(EXIT_VIOLATION)

@@ -97,11 +97,6 @@ def table(header: Sequence[str], rows: Iterable[Sequence[object]], text_columns:
     return "\n".join(f"| {' | '.join(map(str, row))} |" for row in (header, alignment, *rows))
 
 
-def describe_run(report: Measured, part: str) -> str:
-    """Return the paragraphs with the command of a part of `bench`, and with the machine."""
-    return f"Command: `javacluster bench --part {part}`\n\n{describe_machine(report)}"
-
-
 def describe_machine(report: Measured) -> str:
     """Describe the machine, with its load average before and after the benchmark."""
     before, after = report.load

@@ -72,7 +72,6 @@ VARIABLES = {
         "[share the host's CPUs](../internals/scheduling.md#workers-on-one-host).",
         "JAVACLUSTER_BACKUPS": "`javacluster up` names the directory of its gateways' backups in this "
         "variable. Ansible sets `off`, because its timer makes the backups.",
-        "JAVACLUSTER_CAPACITY_WINDOW": "`javacluster capacity` sets this variable for its nodes.",
         "_JAVACLUSTER_COMPLETE": "The shell sets this variable when it asks for completions.",
     },
 }

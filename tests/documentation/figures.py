@@ -1,6 +1,6 @@
 """Copies measured figures from the benchmarks' reports into the README and the manual.
 
-`javacluster bench --output tests/documentation/measurements` writes the reports. A page marks the place of
+With `--output tests/documentation/measurements`, the benchmarks write the reports. A page marks the place of
 an excerpt with `<!-- figures: NAME -->` and `<!-- end of figures -->`.
 """
 

@@ -1,4 +1,4 @@
-"""The commands `drill` and `capacity`, which test and measure a cluster of their own, from start to end."""
+"""The command `drill`, which tests a cluster of its own, from start to end."""
 
 from __future__ import annotations
 
@@ -80,14 +80,3 @@ def test_a_partial_failure_is_named_and_changes_no_response(tmp_path, faults):
     assert failure["named_s"] is not None, ran.out
     assert failure["requests"] > 0
     assert report["account"]["answered"] == report["account"]["sent"], ran.out
-
-
-@pytest.mark.parametrize("flags", [(), ("--http",)])
-def test_the_capacity_of_a_leader_is_measured_with_cheap_workers(flags: tuple[str, ...]) -> None:
-    options = ("--workers", "3", "--seconds", "1", "--base-port", str(free_base_port()), "--json")
-    ran = javacluster("capacity", *options, *flags)
-    assert ran.code == 0, ran.err
-    (figures,) = json.loads(ran.out)
-    assert figures["workers"] == 3
-    assert figures["jobs"] > 0
-    assert min(figures["leader_us"], figures["gateway_us"], figures["workers_us"]) > 0

@@ -1,4 +1,4 @@
-"""`javacluster bench --part exam` at an operator's gateway."""
+"""Teaching's parts of `javacluster bench` at a real gateway: the exam's rehearsal, and `grade`."""
 
 import json
 import signal
@@ -8,11 +8,14 @@ import sys
 import pytest
 from click.testing import CliRunner
 
-from cluster.cli import bench, main
+from cluster.cli import main
 from cluster.client import Client
+from cluster.errors import Unavailable
+from cluster.teaching.cli import bench
 from cluster.teaching.rehearsal import drafts, runs, scenes
 from cluster.teaching.rehearsal.preparation import prepare
 from cluster.teaching.rehearsal.rehearsal import publish_temporarily
+from cluster.teaching.workloads import assignment, whole_class
 from cluster.tools.bench.plain import write_files
 from tests.support.teaching.exercise_world import build_version
 
@@ -79,3 +82,11 @@ def test_an_interrupted_rehearsal_removes_only_its_exercise(command, number):
         rest = process.stderr.read()
     assert "removed the exercise rehearsal-" in rest
     assert "Traceback" not in rest
+
+
+def test_a_lost_point_ends_the_workload_that_grades_a_class(shared):
+    wrong = {
+        name: text.replace("FINE = 500", "FINE = 501") for name, text in assignment.make_sources().items()
+    }
+    with pytest.raises(Unavailable, match=r"gave \[10.0, 9.0\] points"):
+        whole_class.grade_class(f"http://127.0.0.1:{shared.http_port}", [assignment.make_sources(), wrong])

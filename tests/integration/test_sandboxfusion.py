@@ -16,7 +16,7 @@ from sandbox_fusion import CommandRunStatus, RunCodeRequest, RunCodeResponse, Ru
 from cluster.java.host.libraries import install_advice
 from cluster.java.jdk.find import find
 from tests.integration.live import Live
-from tests.support.drop_in.many_calls import KINDS, at_once, calls
+from tests.support.drop_in.many_calls import KINDS, make_calls, send_at_once
 
 MAIN = (
     "import java.util.*; public class Main { public static void main(String[] args) throws Exception { %s } }"
@@ -99,11 +99,9 @@ def test_unit_tests_pass_or_fail(shared: Live) -> None:
 
 
 MANY = 100
-"""`javacluster bench --part calls` sends a thousand."""
 
 
 def test_many_calls_at_once_get_their_right_answers(shared: Live) -> None:
-    burst = at_once(f"http://127.0.0.1:{shared.http_port}", list(calls(MANY, KINDS)))
-    assert burst.wrong == ()
-    assert burst.spread.count == sum(burst.kinds.values()) == MANY
-    assert len(burst.kinds) == len(KINDS)
+    calls = list(make_calls(MANY))
+    assert {call.kind for call in calls} == set(KINDS)
+    assert send_at_once(f"http://127.0.0.1:{shared.http_port}", calls) == [""] * MANY

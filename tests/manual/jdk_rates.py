@@ -24,7 +24,7 @@ WARM_UP_ROUNDS = 4
 def start_workloads(stack, jdk, base_port):
     settings = {"java.home": str(jdk.home), **workloads.PATIENCE}
     cluster = stack.enter_context(temporary_cluster(base_port, settings))
-    hello, _io_tests, junit_5, junit_4, _exercise = workloads.list_workloads(cluster.gateway_url, jdk)
+    hello, _io_tests, junit_5, junit_4 = workloads.list_workloads(cluster.gateway_url, jdk)
     return hello, junit_5, junit_4
 
 

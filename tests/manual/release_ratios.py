@@ -17,6 +17,7 @@ from typing import NamedTuple
 
 from cluster.java.jdk.find import find
 from cluster.local.cluster import LocalCluster
+from cluster.teaching.workloads import exercise
 from cluster.tools.bench import workloads
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.bench.usage import cpu_seconds
@@ -75,7 +76,8 @@ def compare_workloads(release, rounds):
         for version in (TODAY, release):
             cluster = stack.enter_context(start_release(version, work / version, workloads.PATIENCE)).cluster
             pids = [process.pid for process in LocalCluster(cluster.directory).processes()]
-            for workload in workloads.list_workloads(f"http://127.0.0.1:{cluster.http_port}", find("")):
+            gateway, jdk = f"http://127.0.0.1:{cluster.http_port}", find("")
+            for workload in (*workloads.list_workloads(gateway, jdk), exercise.make_workload(gateway, jdk)):
                 count = max(round(PROGRAMS * workload.share), workloads.CLIENTS)
                 workload.prepare(count * (WARM_UP_ROUNDS + rounds))
                 side = Side(pids, partial(send_submissions, workload, count))

@@ -3,17 +3,35 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from queue import SimpleQueue
 
 from cluster.client import Client
 from cluster.errors import Unavailable
+from cluster.java.jdk.find import Jdk
 from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.assignments.steps.checkstyle_jars import find_installed
 from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.workloads import assignment
-from cluster.tools.bench.plain import create_directory
+from cluster.teaching.workloads.plain import CHECKSTYLE, grade_exercise
+from cluster.tools.bench.plain import JUNIT_5, create_directory
+from cluster.tools.bench.workloads import CONSOLE_LAUNCHER, Workload
 
 _WAIT_S = 30
+
+
+def make_workload(gateway: str, jdk: Jdk) -> Workload:
+    """Return the workload for a gateway."""
+    exercise = Exercise(gateway)
+    return Workload(
+        "an exercise with hidden tests, a code rule and Checkstyle",
+        0.12,
+        assignment.make_sources,
+        exercise.submit,
+        {f"{CONSOLE_LAUNCHER}, Checkstyle": partial(grade_exercise, jdk)},
+        [JUNIT_5, CHECKSTYLE],
+        exercise.prepare,
+    )
 
 
 class Exercise:

@@ -1,9 +1,13 @@
-"""Benchmarks that measure the system from outside, as its users see it, in one run on one machine.
+"""The workloads of `javacluster bench`, which compare a cluster with the plain commands of the JDK.
 
-`workloads` and `java` compare a cluster with the plain commands that people would type without it, `survival`
-measures what a leader's death costs, and `soak` checks whether anything grows. Each `measure` makes
-its own cluster, and removes it. It raises `ClusterError` if the cluster does not start, or a program fails.
+The benchmark starts its own cluster, and removes it. It raises `ClusterError` if the cluster does not start,
+or a program fails.
 """
+
+from cluster.local.cluster import PEERS_MAX
+
+BASE_PORT_MAX = 65535 - 10 * PEERS_MAX - 1000
+"""The highest base port that leaves room for the ports of all nodes."""
 
 HTTP_ABOVE_BASE = 888
 """The gateway's HTTP port above the base port, as 8888 is above 8000."""

@@ -12,7 +12,6 @@ import attrs
 
 from cluster.errors import Unavailable
 from cluster.java.jdk.find import Jdk
-from cluster.teaching.workloads import assignment
 from cluster.tools.bench.submissions import Submission
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.tools.http_client import TIMEOUT_S
@@ -55,21 +54,6 @@ JUNIT_5 = Tool(
     ("org.junit.platform.console.ConsoleLauncher", "--fail-if-no-tests", "-c"),
 )
 """The separate jars start faster than the standalone one, which has further engines."""
-CHECKSTYLE = Tool(
-    "checkstyle",
-    (
-        "checkstyle",
-        "antlr",
-        "antlr4-runtime",
-        "commons-beanutils",
-        "commons-collections3",
-        "commons-logging",
-        "guava",
-        "Saxon-HE",
-        "picocli",
-    ),
-    ("com.puppycrawl.tools.checkstyle.Main", "-c", f"/{assignment.CONFIGURATION}"),
-)
 
 
 @attrs.frozen
@@ -109,16 +93,7 @@ class Launcher:
 def run_junit(jdk: Jdk, junit: Tool, submission: Submission) -> None:
     """Run `javac`, and then JUnit's launcher."""
     with compile_files(jdk, submission.files, "-cp", junit.class_path) as directory:
-        _run_tool(directory, jdk, junit, "MainTest")
-
-
-def grade_exercise(jdk: Jdk, sources: Mapping[str, str], *, checks_style: bool = True) -> None:
-    """Run `javac`, JUnit's launcher and Checkstyle, once each. Nothing checks the code rule."""
-    files = {**sources, assignment.TEST_FILE: assignment.TESTS}
-    with compile_files(jdk, files, "-cp", JUNIT_5.class_path) as directory:
-        _run_tool(directory, jdk, JUNIT_5, assignment.TEST_CLASS)
-        if checks_style:
-            _run_tool(directory, jdk, CHECKSTYLE, *sources)
+        run_tool(directory, jdk, junit, "MainTest")
 
 
 @contextlib.contextmanager
@@ -162,7 +137,8 @@ def execute(directory: Path, argv: Sequence[str | Path], stdin: str = "") -> sub
     )
 
 
-def _run_tool(directory: Path, jdk: Jdk, tool: Tool, *operands: str) -> None:
+def run_tool(directory: Path, jdk: Jdk, tool: Tool, *operands: str) -> None:
+    """Run a tool in a directory. Raises `Unavailable` if it fails."""
     run_command(directory, jdk.java, "-cp", tool.class_path, *tool.command, *operands)
 
 

@@ -1,8 +1,10 @@
-"""Temporary directories and clusters for benchmarks."""
+"""Temporary directories and clusters for benchmarks and drills."""
 
 from __future__ import annotations
 
 import contextlib
+import signal
+import sys
 import tempfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -41,3 +43,8 @@ def temporary_cluster(
         cluster.start()
         cluster.wait_until_serving()
         yield cluster
+
+
+def exit_on_sigterm() -> None:
+    """Make SIGTERM end the command as Ctrl-C does, so that everything it started is stopped, too."""
+    signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))

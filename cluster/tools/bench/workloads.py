@@ -13,13 +13,12 @@ import attrs
 import msgspec
 
 from cluster.errors import Unavailable
+from cluster.extensions import load_plugins
 from cluster.host_resources import count_cpus
 from cluster.java.jdk.find import Jdk, find
-from cluster.teaching.workloads import assignment
-from cluster.teaching.workloads.exercise import Exercise
 from cluster.tools.bench import SETTLE_S, mistakes, plain, submissions, user_commands
 from cluster.tools.bench.compute_programs import PROGRAMS, ComputeProgram, make_input
-from cluster.tools.bench.plain import CHECKSTYLE, JUNIT_4, JUNIT_5, Launcher, Tool
+from cluster.tools.bench.plain import JUNIT_4, JUNIT_5, Launcher, Tool
 from cluster.tools.bench.submissions import IO_TESTS, UNIT_TESTS, Submission
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import children_cpu_seconds, load
@@ -47,7 +46,7 @@ _COMPILING = {
     "`javac`, `java -XX:+UseSerialGC`": Launcher(("-XX:+UseSerialGC",)),
 }
 _LAUNCHERS = {**_COMPILING, "`java Main.java`": Launcher(None)}
-_CONSOLE_LAUNCHER = "`javac`, JUnit's console launcher"
+CONSOLE_LAUNCHER = "`javac`, JUnit's console launcher"
 _JUNIT_5_KEY = f"{UNIT_TESTS} JUnit tests"
 _TITLES = {_JUNIT_5_KEY: f"{UNIT_TESTS} JUnit 5 tests"}
 """Names in tables, where they differ from those that programs find in the JSON."""
@@ -124,7 +123,9 @@ def measure(home: str, programs: int, base_port: int, log: Log) -> Report:
     log(f"starting a cluster with JDK {jdk.version}")
     with temporary_cluster(base_port, {"java.home": str(jdk.home), **PATIENCE}) as cluster:
         workloads = list_workloads(cluster.gateway_url, jdk)
-        workloads += _list_user_commands(cluster.gateway_url, jdk, workloads[0])
+        for plugin in load_plugins("workloads"):
+            workloads += plugin.list_workloads(cluster.gateway_url, jdk)
+        workloads.append(_make_run_workload(cluster.gateway_url, workloads[0]))
         measure_rate(workloads[0].send, workloads[0].make, CLIENTS, CLIENTS)
         time.sleep(SETTLE_S)
         throughputs = measure_throughputs(workloads, programs, log)
@@ -136,13 +137,12 @@ def measure(home: str, programs: int, base_port: int, log: Log) -> Report:
 
 
 def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
-    """Return the workloads whose throughput is measured."""
+    """Return the workloads that send requests to `/v1/run`."""
     send = partial(send_submission, gateway)
-    exercise = Exercise(gateway)
     compiled = {name: partial(launcher.run, jdk) for name, launcher in _COMPILING.items()}
     # With several tests, `java Main.java` would compile for each.
     single = {name: partial(launcher.run, jdk) for name, launcher in _LAUNCHERS.items()}
-    junit_5 = {_CONSOLE_LAUNCHER: partial(plain.run_junit, jdk, JUNIT_5)}
+    junit_5 = {CONSOLE_LAUNCHER: partial(plain.run_junit, jdk, JUNIT_5)}
     junit_4 = {"`javac`, `JUnitCore`": partial(plain.run_junit, jdk, JUNIT_4)}
     return [
         Workload("hello world", 1.9, submissions.make_hello, send, single),
@@ -153,31 +153,13 @@ def list_workloads(gateway: str, jdk: Jdk) -> list[Workload]:
         Workload(
             f"{UNIT_TESTS} JUnit 4 tests", 0.4, partial(submissions.make_bank, 4), send, junit_4, [JUNIT_4]
         ),
-        Workload(
-            "an exercise with hidden tests, a code rule and Checkstyle",
-            0.12,
-            assignment.make_sources,
-            exercise.submit,
-            {"`javac`, JUnit's console launcher, Checkstyle": partial(plain.grade_exercise, jdk)},
-            [JUNIT_5, CHECKSTYLE],
-            exercise.prepare,
-        ),
     ]
 
 
-def _list_user_commands(gateway: str, jdk: Jdk, hello: Workload) -> list[Workload]:
-    grade = Workload(
-        "`javacluster grade` of a class, with hidden tests",
-        0.4,
-        assignment.make_sources,
-        partial(user_commands.grade_class, gateway),
-        {_CONSOLE_LAUNCHER: partial(plain.grade_exercise, jdk, checks_style=False)},
-        [JUNIT_5],
-        is_class=True,
-    )
+def _make_run_workload(gateway: str, hello: Workload) -> Workload:
     name = "`javacluster run` of hello world, one after another"
     send = partial(user_commands.run_program, gateway)
-    return [grade, Workload(name, 0.2, hello.make, send, hello.commands, clients=1, cores=1)]
+    return Workload(name, 0.2, hello.make, send, hello.commands, clients=1, cores=1)
 
 
 def measure_throughputs(workloads: Sequence[Workload], programs: int, log: Log) -> list[Throughput]:
@@ -311,13 +293,10 @@ def format_page(reports: Sequence[Report]) -> str:
         "and the fastest counts. JUnit's launchers get its separate jars. All submissions are different, and "
         f"all results are checked. Each figure is the median of {REPETITIONS} alternating rounds, after a "
         "warm-up of two rounds.",
-        "The exercise has two classes with 100 lines in all, ten protected tests of which four are hidden, "
-        "and Google's configuration for the installed Checkstyle. Its time ends when the student has the "
-        "stored result. Each submission passes all tests. The plain commands do not check the code rule. "
-        "A workload is skipped if its Debian package is missing: `junit4`, `junit5` or `checkstyle`.",
-        "The cluster's JUnit tests have the default protection. `grade` and `run` are the real commands, "
-        "from their start to their exit. One `grade` gets the exercise without the code rule and Checkstyle, "
-        "and all submissions of a round: 40 by default. For `run`, both sides have one program at a time.",
+        "The cluster's JUnit tests have the default protection. `run` is the real command, from its start to "
+        "its exit, and both sides have one program at a time. A workload is skipped if a Debian package is "
+        "missing, such as `junit4` or `junit5`.",
+        *(plugin.METHOD for plugin in load_plugins("workloads")),
         mistakes.describe_method(reports[0].with_mistakes),
         f"CPU-bound programs run one at a time, and the lowest CPU time of {REPETITIONS} runs counts. The "
         "cluster's is `cpu_s`, which excludes the start of the JVM. That of plain `java` includes it, with "

@@ -15,8 +15,16 @@ from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log, drive
-from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
+from cluster.tools.reports import Measured, Percentiles, join_page, machine, table
 from tests.manual.benchmarks.java import PAUSE_S
+from tests.manual.benchmarks.options import (
+    command,
+    describe_run,
+    log,
+    programs_option,
+    report_options,
+    write_report,
+)
 
 WARM_UP_ROUNDS = 20
 RUN = "hello-world run"
@@ -109,3 +117,16 @@ def format_page(report: AssistReport) -> str:
         describe_run(report, "assist"),
         table(("request", "median, ms", "90th percentile, ms", "ratio of medians"), rows),
     )
+
+
+@command
+@programs_option
+@report_options
+def main(programs, base_port, output, as_json):
+    """Measure diagnostics and completion beside hello-world runs."""
+    report = measure(programs, base_port, log)
+    write_report("assist", report, format_page(report), output, as_json)
+
+
+if __name__ == "__main__":
+    main()

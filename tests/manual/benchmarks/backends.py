@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import resource
 import secrets
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from functools import partial
 
 import attrs
@@ -16,7 +16,7 @@ from cluster.tools import http_client
 from cluster.tools.bench import plain
 from cluster.tools.bench.usage import children_cpu_seconds, cpu_seconds, memory_mib
 from cluster.tools.load_driver import Round, drive
-from cluster.wire.jobs import Input, Options, Program, Source
+from cluster.wire.jobs import Input, Program, Source
 from tests.manual.benchmarks.programs import Workload
 from tests.support.engine.runner_process import Engine
 
@@ -48,14 +48,14 @@ class Backend:
         return drive(is_wrong, tags, clients, pause_s=pause_s, cpu_s=self.cpu_s)
 
 
-def use_commands(jdk: Jdk, class_path: str = ".", *, single_file: bool = False) -> Backend:
+def use_commands(jdk: Jdk, *, single_file: bool = False) -> Backend:
     """Return `javac` and `java`, or `java` with a source file."""
 
     def perform(workload: Workload, tag: str) -> str:
         name = f"P{tag}.java"
-        java = (jdk.java, "-cp", class_path, name if single_file else f"P{tag}")
+        java = (jdk.java, "-cp", ".", name if single_file else f"P{tag}")
         with plain.create_directory({name: workload.source(tag)}) as directory:
-            calls = [] if single_file else [plain.execute(directory, (jdk.javac, "-cp", class_path, name))]
+            calls = [] if single_file else [plain.execute(directory, (jdk.javac, "-cp", ".", name))]
             if not any(call.returncode for call in calls):
                 calls += [plain.execute(directory, (*java, str(n))) for n in range(workload.inputs)]
         return "".join(call.stdout + call.stderr for call in calls)
@@ -67,14 +67,13 @@ def use_commands(jdk: Jdk, class_path: str = ".", *, single_file: bool = False) 
     return Backend(name, perform, children_cpu_seconds, read_peak_mib, is_cold=True)
 
 
-def use_engine(engine: Engine, libraries: Sequence[str] = ()) -> Backend:
+def use_engine(engine: Engine) -> Backend:
     """Return the Java side of one node without a cluster around it."""
 
     def perform(workload: Workload, tag: str) -> str:
         inputs = tuple(Input((str(number),)) for number in range(workload.inputs))
-        options = Options(libraries=tuple(libraries))
         result = engine.call(
-            "run", program=Program((Source("", workload.source(tag)),), inputs=inputs, options=options)
+            "run", program=Program((Source("", workload.source(tag)),), inputs=inputs)
         ).outcome
         output = [result.compilation.text] if result and result.compilation else []
         for run in result.runs if result else ():

@@ -7,6 +7,7 @@ import secrets
 import time
 from collections.abc import Sequence
 
+import click
 import msgspec
 
 from cluster.client import Client
@@ -17,7 +18,15 @@ from cluster.tools.bench.submissions import make_hello
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load, measure_cores, memory_mib
 from cluster.tools.load_driver import Log, drive
-from cluster.tools.reports import Measured, Percentiles, describe_run, join_page, machine, table
+from cluster.tools.reports import Measured, Percentiles, join_page, machine, table
+from tests.manual.benchmarks.options import (
+    command,
+    describe_run,
+    log,
+    programs_option,
+    report_options,
+    write_report,
+)
 
 PAUSE_S = 0.5
 """Seconds between two hello worlds, in which the worker replaces its JVM."""
@@ -146,3 +155,17 @@ def format_page(report: Report) -> str:
         f"long. The time from a typed line to the next prompt is {line.p50_ms:.1f} ms "
         f"(90th percentile: {line.p90_ms:.1f} ms).",
     )
+
+
+@command
+@click.option("--waiting", type=click.IntRange(1, 4000), default=200, help="Number of programs that wait.")
+@programs_option
+@report_options
+def main(waiting, programs, base_port, output, as_json):
+    """Measure programs that wait for input."""
+    report = measure(waiting, programs, base_port, log)
+    write_report("dialogues", report, format_page(report), output, as_json)
+
+
+if __name__ == "__main__":
+    main()

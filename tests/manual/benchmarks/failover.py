@@ -16,20 +16,27 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
+import click
 import msgspec
 
 from cluster import client
 from cluster.errors import ClusterError, Unavailable
 from cluster.limits import MIB
 from cluster.local import namespaces
-from cluster.local.cluster import LocalCluster
+from cluster.local.cluster import PEERS_MAX, LocalCluster
 from cluster.local.processes import wait_until
 from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history, schedule
 from cluster.tools.drill.hosts import cut_links
 from cluster.tools.load_driver import Log
-from cluster.tools.reports import Percentiles, join_page, machine, table
+from cluster.tools.reports import Percentiles, format_json, join_page, machine, table
+from tests.manual.benchmarks.options import (
+    command,
+    log,
+    report_options,
+    write_report,
+)
 
 RECOVERY_S = 30.0
 """How long work may take to resume before that is an error."""
@@ -121,7 +128,7 @@ class _Failover:
 
     def _fail_leader(self, kind: Kind, tag: str) -> tuple[float, list[float], bool]:
         view = self._cluster.wait_until_serving(RETURN_S)
-        assert view.leader is not None  # noqa: S101 - what `wait_until_serving` waits for
+        assert view.leader is not None
         with self._inject(kind, view.leader) as begin, self._submit(tag, 0) as response:
             first = self._await_assignment(begin, view.epoch + 1)
             return first.at - begin, [], response.result() == tag
@@ -206,9 +213,45 @@ def format_page(report: Report) -> str:
         "Failover time",
         "Milliseconds from the loss of a node until the new leader assigns a job, or until another worker\n"
         "gets the job.",
-        "Command: `javacluster bench --part failover --kills TIMES`",
+        "Command: `python -m tests.manual.benchmarks.failover --kills TIMES`",
         f"Machine: {report.machine}; one gateway and {report.peers} peers, each in a network namespace of "
         "its own. No network delay.",
         table(("loss", "times", "p50", "worst", "responses wrong or lost"), rows),
         report.left_out and f"Skipped: {report.left_out}.",
     )
+
+
+def _store(output: Path, measured: Report) -> Report:
+    """Add a report to those in `output`, and return the report of all kinds of loss measured so far.
+
+    Measuring all of them in one run takes half an hour.
+    """
+    output.mkdir(parents=True, exist_ok=True)
+    file = output / "failover.json"
+    if file.exists():
+        measured = merge_reports(msgspec.json.decode(file.read_bytes(), type=Report), measured)
+    file.write_text(format_json(measured) + "\n", encoding="utf-8")
+    return measured
+
+
+@command
+@click.option("--kills", type=click.IntRange(1, 1000), default=20, help="Number of losses of each kind.")
+@click.option(
+    "--loss",
+    "losses",
+    type=click.Choice([kind.name.lower() for kind in Kind]),
+    multiple=True,
+    help="Only these kinds of loss.  [default: all]",
+)
+@click.option("--peers", type=click.IntRange(3, PEERS_MAX), default=5)
+@report_options
+def main(kills, losses, peers, base_port, output, as_json):
+    """Measure how soon work resumes after each kind of loss."""
+    kinds = [Kind[name.upper()] for name in losses] or list(Kind)
+    report = measure(kinds, kills, peers, base_port, log)
+    page = format_page(_store(output, report) if output else report)
+    write_report("failover", report, page, output, as_json)
+
+
+if __name__ == "__main__":
+    main()

@@ -13,6 +13,7 @@ from itertools import chain
 from typing import Any
 
 import attrs
+import click
 import msgspec
 
 from cluster import client
@@ -28,7 +29,14 @@ from cluster.tools.bench.usage import cpu_seconds, load, measure_cores
 from cluster.tools.bench.workloads import PATIENCE
 from cluster.tools.http_client import run_program
 from cluster.tools.load_driver import Log, Round, drive, pace
-from cluster.tools.reports import Measured, describe_run, join_page, machine, table
+from cluster.tools.reports import Measured, join_page, machine, table
+from tests.manual.benchmarks.options import (
+    command,
+    describe_run,
+    log,
+    report_options,
+    write_report,
+)
 
 FOLLOWERS = PEERS - 1
 """The peers that are workers. A single peer would not do as a leader, because it runs programs itself."""
@@ -237,3 +245,21 @@ def format_page(report: Report) -> str:
         "The table shows whether the leader keeps all slots busy. It omits the network between hosts, and "
         "the leader's highest rate, which short programs can reach.",
     )
+
+
+@command
+@click.option(
+    "--workers",
+    type=click.IntRange(FOLLOWERS, WORKERS_MAX),
+    default=WORKERS,
+    help="Largest number of workers.",
+)
+@report_options
+def main(workers, base_port, output, as_json):
+    """Measure the throughput by number of workers."""
+    report = measure(workers, base_port, log)
+    write_report("growth", report, format_page(report), output, as_json)
+
+
+if __name__ == "__main__":
+    main()

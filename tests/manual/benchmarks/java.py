@@ -1,11 +1,12 @@
-"""Compares the Java engine with the commands that people would type without it (`--part java`)."""
+"""Compares the Java engine with the commands that people would type without it."""
 
 from __future__ import annotations
 
 import platform
 import time
-from collections.abc import Generator
+from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import closing
+from types import MappingProxyType
 
 import msgspec
 import urllib3
@@ -16,8 +17,16 @@ from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Log
-from cluster.tools.reports import Measured, Percentiles, machine
+from cluster.tools.reports import Measured, Percentiles, join_page, machine, table
 from tests.manual.benchmarks.backends import Backend, use_commands, use_engine, use_gateway
+from tests.manual.benchmarks.options import (
+    command,
+    describe_run,
+    log,
+    programs_option,
+    report_options,
+    write_report,
+)
 from tests.manual.benchmarks.programs import WORKLOADS, Workload
 from tests.support.engine.runner_process import start_engine
 
@@ -34,6 +43,17 @@ the other cells show it as it is from then on.
 """
 COLD_DIVISOR = 5
 """Commands are measured this many times less often: each is some fifty times slower, and as steady."""
+
+OURS = "cluster, HTTP"
+
+_METHOD = """Times from the source to the response. *Engine alone* is a worker without a cluster. All programs
+are different."""
+
+_ALONE = f"""Median and, in brackets, 99th percentile in ms. *Times faster* compares the cluster with
+`javac` and `java`. *With pauses*: the cluster's client waits {1000 * PAUSE_S:.0f} ms after each response."""
+_MANY = """Programs a second and, in brackets, the 99th percentile of the times in ms. *CPU-bound maximum*
+is the highest rate that the [CPU time](#cpu-time) of the cluster's programs allows."""
+_CPU = "CPU milliseconds for each program, one after another."
 
 
 class Cell(msgspec.Struct, frozen=True):
@@ -126,3 +146,77 @@ def format_line(cell: Cell) -> str:
         f"p90 {cell.spread.p90_ms:8.1f}  p99 {cell.spread.p99_ms:8.1f}  {cell.per_s:6.1f}/s  "
         f"{cell.cpu_ms:7.1f} ms CPU{wrong}"
     )
+
+
+def format_page(report: JavaReport) -> str:
+    """Format the report as a Markdown page, with the machine that was measured."""
+    parts = [
+        _METHOD,
+        describe_run(report, "java"),
+        f"Wrong responses: {sum(cell.wrong for cell in (*report.cells, *report.first))}",
+    ]
+    steady = [cell for cell in report.cells if not cell.pause_s]
+    alone = [cell for cell in steady if cell.clients == 1]
+    many = [cell for cell in steady if cell.clients == CLIENTS]
+    possible = {
+        cell.workload: f"{1000 * report.processors / cell.cpu_ms:.1f}" for cell in many if cell.way == OURS
+    }
+    calm = {cell.workload: _times(cell) for cell in report.cells if cell.pause_s and cell.way == OURS}
+    for title, words, figures in (
+        (
+            "One after another",
+            _ALONE,
+            _table(alone, _times, {"with pauses": calm, "times faster": _faster(alone)}),
+        ),
+        (f"{CLIENTS} clients", _MANY, _table(many, _rate, {"CPU-bound maximum": possible})),
+        ("CPU time", _CPU, _table(alone, lambda cell: f"{cell.cpu_ms:.0f}")),
+    ):
+        parts += [f"## {title}", words, figures]
+    parts.append(f"An idle node takes {report.memory_mib[OURS]:.0f} MiB of memory.")
+    return join_page("The Java engine, measured", *parts)
+
+
+def _times(cell: Cell) -> str:
+    return f"{cell.spread.p50_ms:.1f} ({cell.spread.p99_ms:.0f})"
+
+
+def _rate(cell: Cell) -> str:
+    return f"{cell.per_s:.1f} ({cell.spread.p99_ms:.0f})"
+
+
+def _faster(cells: Iterable[Cell]) -> dict[str, str]:
+    """Return how many times faster the cluster is than the commands, by workload."""
+    ms = {(cell.workload, cell.way): cell.spread.p50_ms for cell in cells}
+    return {
+        workload: f"{ms[workload, 'javac, java'] / value:.1f}"
+        for (workload, way), value in ms.items()
+        if way == OURS
+    }
+
+
+def _table(
+    cells: Iterable[Cell],
+    show: Callable[[Cell], str],
+    more: Mapping[str, Mapping[str, str]] = MappingProxyType({}),
+) -> str:
+    """Format a table with a row for each workload and a column for each backend and key of `more`."""
+    shown = {(cell.workload, cell.way): show(cell) for cell in cells}
+    ways = list(dict.fromkeys(way for _workload, way in shown))
+    rows = (
+        (workload, *(shown[workload, way] for way in ways), *(values[workload] for values in more.values()))
+        for workload in dict.fromkeys(workload for workload, _way in shown)
+    )
+    return table(("program", *ways, *more), rows)
+
+
+@command
+@programs_option
+@report_options
+def main(programs, base_port, output, as_json):
+    """Measure the response times of single programs, beside plain javac and java."""
+    report = measure(programs, base_port, log)
+    write_report("java", report, format_page(report), output, as_json)
+
+
+if __name__ == "__main__":
+    main()

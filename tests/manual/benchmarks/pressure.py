@@ -18,11 +18,14 @@ from __future__ import annotations
 import contextlib
 import itertools
 import json
+import sys
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from socket import socket
+from http.client import HTTPConnection
+from urllib.parse import urlsplit
 
+import click
 import msgspec
 
 from cluster import client
@@ -31,13 +34,19 @@ from cluster.limits import MIB
 from cluster.local.cluster import GATEWAY, READY_S, LocalCluster
 from cluster.local.processes import wait_until
 from cluster.tools.bench.submissions import SLEEPER
-from cluster.tools.bench.temporary import temporary_cluster
+from cluster.tools.bench.temporary import exit_on_sigterm, temporary_cluster
 from cluster.tools.drill import history
 from cluster.tools.drill.load import REQUEST_TIMEOUT_S, Attempt, exchange
-from cluster.tools.http_client import JSON, OK, build_post, connect, read_metric
+from cluster.tools.http_client import JSON, OK, read_metric
 from cluster.tools.load_driver import Clients, Log, drive, pace
-from cluster.tools.reports import Percentiles, machine
-from tests.manual.benchmarks.pressure_report import Phase, Pressure, phase_of
+from cluster.tools.reports import Percentiles, format_json, machine
+from tests.manual.benchmarks.options import (
+    base_port_option,
+    command,
+    json_option,
+    log,
+)
+from tests.manual.benchmarks.pressure_report import Phase, Pressure, format_lines, phase_of
 
 PEERS = 3
 SLOTS = 2
@@ -126,11 +135,11 @@ class _OverloadTest:
             return msgspec.structs.replace(attempt, status=-1, message=f"{value!r} instead of {number!r}")
         return attempt
 
-    def _send_long(self) -> socket:
+    def _send_long(self) -> HTTPConnection:
         """Send a long program without waiting; closing the connection cancels it."""
         _number, body = self._build_request(LONG_MS, "")
-        connection = connect(self._gateway)
-        connection.sendall(build_post("/v1/run", JSON, body.encode()))
+        connection = HTTPConnection(urlsplit(self._gateway).netloc, timeout=REQUEST_TIMEOUT_S)
+        connection.request("POST", "/v1/run", body, JSON)
         return connection
 
     def _build_request(self, milliseconds: int, tenant: str) -> tuple[str, str]:
@@ -196,7 +205,7 @@ class _OverloadTest:
         return slots, places
 
     @contextlib.contextmanager
-    def _occupied(self) -> Iterator[list[socket]]:
+    def _occupied(self) -> Iterator[list[HTTPConnection]]:
         """Keep every slot busy with a long program; yields the connections of their clients."""
         occupants = [self._send_long() for _ in range(SLOTS)]
         try:
@@ -219,3 +228,26 @@ class _OverloadTest:
 
     def _gauge(self, node: int, name: str) -> float:
         return sum(read_metric(self._cluster.http_url(node), f"javacluster_{name}"))
+
+
+@command
+@click.option(
+    "--factor",
+    type=click.FloatRange(1.5, 100),
+    default=10.0,
+    help="Load, as a multiple of the cluster's capacity.",
+)
+@click.option("--seconds", type=click.FloatRange(5, 3600), default=60.0, help="Duration of the overload.")
+@base_port_option
+@json_option
+def main(factor, seconds, base_port, as_json):
+    """Measure a cluster under overload. Exits with 1 if it broke a guarantee of its documentation."""
+    exit_on_sigterm()
+    measured = measure_pressure(factor, seconds, base_port, log)
+    click.echo(format_json(measured) if as_json else "\n".join(format_lines(measured)))
+    if measured.broken():
+        sys.exit(1)
+
+
+if __name__ == "__main__":
+    main()

@@ -8,19 +8,28 @@ from collections import Counter
 from collections.abc import Callable
 from functools import partial
 
+import click
 import msgspec
 
 from cluster import client
 from cluster.tools import http_client
 from cluster.tools.bench import submissions
 from cluster.tools.bench.plain import JUNIT_5
-from cluster.tools.bench.starvation import PEERS
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Clients, Log
-from cluster.tools.reports import Measured, describe_run, join_page, machine, table
+from cluster.tools.reports import Measured, join_page, machine, table
 from tests.manual.benchmarks.ejection_watch import POLL_S, EjectionWatch
+from tests.manual.benchmarks.options import (
+    command,
+    describe_run,
+    log,
+    report_options,
+    write_report,
+)
 
+PEERS = 4
+"""A leader and three workers."""
 CLIENTS_PER_SLOT = 2
 """One client's job runs in the slot, and the other's waits for it."""
 BUSY_STEPS = 200_000_000
@@ -106,3 +115,16 @@ def format_page(report: Report) -> str:
         f"{report.readings} times, {POLL_S:g} s apart, and {report.missed} further requests for it failed.",
         warnings,
     )
+
+
+@command
+@click.option("--minutes", type=click.FloatRange(0.1, 24 * 60), default=10.0, help="Duration of the load.")
+@report_options
+def main(minutes, base_port, output, as_json):
+    """Measure whether full load ejects healthy workers."""
+    report = measure(minutes, base_port, log)
+    write_report("saturation", report, format_page(report), output, as_json)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,4 +1,4 @@
-"""Runs thousands of mixed jobs on one node, and checks whether anything grows (`javacluster soak`).
+"""Runs thousands of mixed jobs on one node, and checks whether anything grows (`make soak`).
 
 A tenth of the jobs are hostile.
 """
@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import random
 import statistics
+import sys
 import time
 from collections.abc import Iterator
 
 import attrs
+import click
 import msgspec
 import psutil
 
@@ -20,6 +22,9 @@ from cluster.tools.bench.usage import memory_mib, tree
 from cluster.tools.load_driver import Log, drive
 from cluster.wire.jobs import Program, Source, Verdict
 from tests.manual.benchmarks.backends import use_engine
+from tests.manual.benchmarks.options import (
+    command,
+)
 from tests.manual.benchmarks.programs import WORKLOADS
 from tests.support.engine.runner_process import Engine, start_engine
 
@@ -135,7 +140,7 @@ class SoakReport(msgspec.Struct, frozen=True):
 
 def soak(jobs: int, every: int, seed: int, log: Log) -> SoakReport:
     """Run jobs in the random order of `seed`, and measure the idle node after `every` jobs."""
-    order = random.Random(seed)  # noqa: S311  (an order, not a secret)
+    order = random.Random(seed)
     wrong = list[str]()
     times = list[float]()
 
@@ -212,3 +217,25 @@ def format_line(sample: Sample) -> str:
         f"node {sample.node_mib:6.1f} MiB  all {sample.total_mib:6.1f} MiB  files {sample.files:2d}  "
         f"p50 {sample.p50_ms:6.1f} ms"
     )
+
+
+@command
+@click.option("--jobs", type=click.IntRange(1, 10_000_000), default=10_000)
+@click.option(
+    "--every", type=click.IntRange(1, 1_000_000), default=500, help="Number of jobs between two checks."
+)
+@click.option("--seed", type=click.IntRange(0), default=1, help="Seed for the order of jobs.")
+def main(jobs, every, seed):
+    """Check memory, files and processes of one node. Exits with 1 if a verdict is wrong or anything grows."""
+    done = soak(jobs, every, seed, click.echo)
+    for wrong in done.wrong:
+        click.echo(f"wrong: {wrong}")
+    for grown in done.grown:
+        click.echo(f"grown: {grown}")
+    if done.wrong or done.grown:
+        sys.exit(1)
+    click.echo("flat")
+
+
+if __name__ == "__main__":
+    main()

@@ -25,7 +25,9 @@ class SimulatedGateway(NamedTuple):
 
 @contextmanager
 def start_nodes(files, tree=ROOT):
-    command = [sys.executable, "-m", "tests.support.capacity.nodes", *files]
+    is_in_product = (Path(tree) / "cluster/tools/capacity/nodes.py").exists()  # as in 0.11.0
+    package = "cluster.tools" if is_in_product else "tests.support"
+    command = [sys.executable, "-m", f"{package}.capacity.nodes", *files]
     environment = os.environ | {WINDOW: "0", "PYTHONPATH": str(tree)}
     home = files[0].parent
     with (

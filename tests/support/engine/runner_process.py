@@ -21,6 +21,9 @@ from cluster.errors import Unavailable
 from cluster.tools.bench.temporary import temporary_directory
 from cluster.wire.jobs import JobResult
 
+ROOT = Path(__file__).resolve().parents[3]
+"""The process imports `alone.py` from there, because the tests are not installed."""
+
 ANSWER_S = 60.0
 """How long one response may take."""
 START_S = 240.0
@@ -58,10 +61,12 @@ class RunnerProcess:
     def __init__(self, state: Path, **setup: object) -> None:
         self.state = state
         argument = msgspec.json.encode({"state": str(state), **setup}).decode()
+        path = filter(None, (os.environ.get("PYTHONPATH"), str(ROOT)))
         self._process = subprocess.Popen(
             [*self.prefix, sys.executable, "-m", "tests.support.engine.alone", argument],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
+            env=os.environ | {"PYTHONPATH": os.pathsep.join(path)},
         )
         self.pid = self._process.pid
         self._input, self._output = cast(

@@ -1,4 +1,4 @@
-"""The report that `javacluster bench --part failover` makes of its measurements."""
+"""The report that the benchmark `failover` makes of its measurements."""
 
 from __future__ import annotations
 

@@ -1,10 +1,9 @@
-"""The page of the part `java`: statistics side by side, and how near they are to the CPU-bound maximum."""
+"""The page of the benchmark `java`: its tables, and the CPU-bound maximum."""
 
 from __future__ import annotations
 
 from cluster.tools.reports import Percentiles
-from tests.manual.benchmarks.java import CLIENTS, Cell, JavaReport
-from tests.manual.benchmarks.java_report import format_page, format_plot
+from tests.manual.benchmarks.java import CLIENTS, Cell, JavaReport, format_page
 
 WAYS = {"javac, java": 500.0, "java File.java": 400.0, "engine alone": 20.0, "cluster, HTTP": 25.0}
 
@@ -50,7 +49,3 @@ def test_page_shows_the_cpu_bound_throughput() -> None:
     head, _line, hello = rows(f"{CLIENTS} clients")
     assert head.endswith("| cluster, HTTP | CPU-bound maximum |")
     assert hello.endswith("| 320.0 (25) | 40.0 |")
-
-
-def test_plot_has_a_bar_for_every_backend() -> None:
-    assert format_plot(report()).count("<rect") == 1 + len(WAYS) * 2

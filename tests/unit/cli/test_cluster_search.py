@@ -93,7 +93,7 @@ def test_steps_after_up_reach_the_new_cluster(monkeypatch, capsys, stored):
 
 def test_benchmark_ignores_the_variable(monkeypatch):
     monkeypatch.setenv("JAVACLUSTER_GATEWAY", STORED)
-    assert parse("bench")["gateway"] is None
+    assert parse("bench").get("gateway") is None
 
 
 def test_empty_variable_is_unset_and_a_wrong_one_is_named(monkeypatch):

@@ -67,7 +67,7 @@ WITHOUT_JSON = {
         *("up", "down", "kill", "start", "drain", "voters prepare", "voters set", "kubernetes voters"),
     ),
     "its result is the exit status": (
-        *("check-config", "soak", "keys revoke", "keys purge", "exercises delete", "exercises revoke"),
+        *("check-config", "keys revoke", "keys purge", "exercises delete", "exercises revoke"),
         *("courses archive", "courses unarchive", "courses delete", "courses revoke"),
     ),
 }

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import threading
-from collections import Counter
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 import urllib3
 
-from cluster.errors import Unavailable
-from cluster.tools.http_client import post_json, read_metric, repeat_post
+from cluster.tools.http_client import post_json, read_metric
 
 METRICS = b'queue 3\nqueue_max 9\nevents{event="a"} 1.0\nevents{event="b"} 2e1\n'
 
@@ -62,15 +60,3 @@ def test_metrics_are_selected_by_exact_name_and_label(address: str) -> None:
     assert read_metric(address, "queue") == [3]
     assert read_metric(address, "events") == [1, 20]
     assert read_metric(address, "events", 'event="b"') == [20]
-
-
-def test_a_repeated_post_uses_each_connection_and_ends_when_one_is_closed(address: str) -> None:
-    responses = repeat_post(f"{address}/echo", {}, b"body", 2)
-    seen: Counter[bytes] = Counter()
-    while len(seen) < 2 or min(seen.values()) < 3:
-        response, _seconds = next(responses)
-        assert response.endswith(b"\r\n\r\nbody")
-        seen[response.partition(b"Client-Port")[2]] += 1
-    responses.close()
-    with pytest.raises(Unavailable, match="closed a connection"):
-        next(repeat_post(f"{address}/drop", {}, b"", 1))

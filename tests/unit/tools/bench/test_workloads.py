@@ -62,15 +62,14 @@ def test_bench_without_a_part_prints_and_stores_the_table(measured_homes, tmp_pa
     assert measured_homes == [""]
 
 
-def test_other_part_names_measure_the_workloads_once_for_each_jdk(measured_homes, tmp_path):
-    result = CliRunner().invoke(main, ["bench", "--part=tests", "--part=compute", f"--jdk={tmp_path}"])
+def test_the_workloads_are_measured_once_for_each_jdk(measured_homes, tmp_path):
+    result = CliRunner().invoke(main, ["bench", "--part=workloads", "--part=workloads", f"--jdk={tmp_path}"])
     assert workloads.format_table(report()) in result.stdout
     assert measured_homes == ["", str(tmp_path)]
 
 
-@pytest.mark.parametrize("part", ["workloads", "compute", "tests"])
-def test_json_has_the_workloads_under_each_name_of_the_part(measured_homes, part):
-    shown = json.loads(CliRunner().invoke(main, ["bench", f"--part={part}", "--json"]).stdout)
+def test_json_has_the_reports_under_the_name_of_their_part(measured_homes):
+    shown = json.loads(CliRunner().invoke(main, ["bench", "--json"]).stdout)
     assert [(name, len(reports)) for name, reports in shown.items()] == [("workloads", 1)]
     assert measured_homes == [""]
 

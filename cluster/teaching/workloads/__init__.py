@@ -1,0 +1,1 @@
+"""The workloads of `javacluster bench` that grade: an exercise, and `grade` of a class."""

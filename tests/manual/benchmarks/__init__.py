@@ -1,0 +1,1 @@
+"""The benchmarks behind the published figures, and those of the release checklist."""
