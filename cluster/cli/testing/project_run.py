@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import cached_property, partial
+from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import attrs
 import msgspec
 from msgspec.structs import replace
 
 from cluster.api.compile_only import ADDED_BYTES
-from cluster.api.requests import list_given
 from cluster.api.schemas import SOURCE_ENDING, JavaAsked, LimitsAsked, RunRequest, Runtimes
 from cluster.cli.announcements import Announcer, select_named
 from cluster.cli.class_path import build_class_path, fetch_runtimes
@@ -24,14 +23,18 @@ from cluster.cli.source_finder import find_sources
 from cluster.cli.sources import read_source
 from cluster.cli.testing.class_runs import ClassRuns
 from cluster.cli.testing.console import Console
-from cluster.cli.testing.io_files import GROUP, find_pairs, read_file_settings, remove_files
+from cluster.cli.testing.io_cases import Cases
+from cluster.cli.testing.io_files import find_pairs, remove_files
+from cluster.cli.testing.io_jobs import GROUP
 from cluster.cli.testing.partition import Partition
 from cluster.cli.testing.report import Sources
 from cluster.cli.testing.schedule import Schedule
+from cluster.cli.testing.settings import SETTINGS_FILE, can_read_settings, read_project_settings
 from cluster.cli.testing.suite import Suite
 from cluster.errors import JobError
 from cluster.formatting import abbreviate, pluralize
 from cluster.io_tests.case_files import Pair
+from cluster.io_tests.dialogs import has_dialogs, lacks_screen
 from cluster.limits import MIB
 from cluster.projects.boundary import check_readable
 from cluster.projects.layout import PLAIN
@@ -43,12 +46,7 @@ from cluster.source.declarations import read_declarations
 from cluster.source.junit_source import declares_tests
 from cluster.source.name_patterns import describe_mismatch, is_named, matches, outermost
 from cluster.source.timeouts import find_timeouts
-from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.settings import FILE
 from cluster.text_files import decode_source
-
-if TYPE_CHECKING:
-    from cluster.teaching.scoring.model.assignment import Assignment
 
 LIMITS = {"wall_s": 60, "cpu_s": 30, "compile_s": 60, "memory_bytes": 512 * MIB, "output_bytes": 8 * MIB}
 """Limits of each test: those for one small program are too tight for a project."""
@@ -102,10 +100,12 @@ class ProjectRun:
         self._project = read_project(find_folder(options.path))
         self._place = self._project.path_of(options.path) or "."
         self._declared: set[str] = set()
-        settings = read_file_settings(self._project.folder, lambda text: console.note(f"warning: {text}"))
-        if options.main_class:
-            settings = replace(settings, main_class=options.main_class)
-        self._settings = replace(settings, share_jvm=settings.share_jvm and not options.no_share_jvm)
+        self._settings = read_project_settings(
+            self._project.folder,
+            lambda text: console.note(f"warning: {text}"),
+            main_class=options.main_class,
+            share_jvm=not options.no_share_jvm,
+        )
 
     def run(self) -> None:
         """Run the tests, and give their results to the console.
@@ -121,10 +121,7 @@ class ProjectRun:
                 self._compile()
             return
         settings = self._settings
-        apart = [*settings.leave_out, *filter(None, [settings.checker, settings.interactor])]
-        modules = [
-            remove_files(module, partial(matches_pattern, patterns=apart)) for module in project.modules
-        ]
+        modules = [remove_files(module, settings.is_left_out) for module in project.modules]
         found = [(module, find_pairs(project, module, settings)) for module in modules]
         paths = [path for module, pairs in found for path in self._list_test_files(module, pairs)]
         wanted = set(filter(self._is_named, paths))
@@ -155,8 +152,8 @@ class ProjectRun:
     def _list_test_files(self, module: Module, pairs: Sequence[Pair]) -> list[str]:
         """The `tests` of assignment.yml belong to the first module with sources."""
         first = next((each for each in self._project.modules if each.sources), module)
-        has_inline_tests = bool(self._settings.tests) and module.folder == first.folder
-        return [*module.tests, *_list_files(pairs), *([FILE] if has_inline_tests else [])]
+        has_inline_tests = self._settings.has_own_tests and module.folder == first.folder
+        return [*module.tests, *_list_files(pairs), *([SETTINGS_FILE] if has_inline_tests else [])]
 
     def _compile(self) -> None:
         """Compile each module with its tests."""
@@ -212,19 +209,16 @@ class ProjectRun:
         options = self._options
         console = self._console
         unwanted = {pair.name for pair in pairs if wanted.isdisjoint(pair.paths)}
-        has_inline_tests = FILE in wanted and FILE in self._list_test_files(module, pairs)
-        settings = self._settings if has_inline_tests else replace(self._settings, tests=())
-        assignment = None
+        has_inline_tests = SETTINGS_FILE in wanted and SETTINGS_FILE in self._list_test_files(module, pairs)
+        cases = None
         if len(unwanted) < len(pairs) or has_inline_tests:
-            from cluster.teaching.cli.assignment_tests import read_cases  # slow to import
-
-            assignment = read_cases(project, pairs, settings)
-        cases = {
-            case.name
-            for case in (assignment.cases if assignment else ())
-            if case.name not in unwanted and is_named(options.patterns, GROUP, case.name)
+            cases = self._settings.read_cases(project, pairs, with_own_tests=has_inline_tests)
+        selected = {
+            name
+            for name in (cases.names if cases else ())
+            if name not in unwanted and is_named(options.patterns, GROUP, name)
         }
-        files = self._read_files(module, [pair for pair in pairs if pair.name in cases])
+        files = self._read_files(module, [pair for pair in pairs if pair.name in selected])
         build = self._read_build(module)
         if options.patterns or self._place in module.tests:
             build = build.without_names()
@@ -233,13 +227,13 @@ class ProjectRun:
         self._declared |= schedule.names
         if not schedule.may_have_suite:
             self._note_excluded(module, schedule)
-        if schedule.classes or cases:
+        if schedule.classes or selected:
             suite = self._create_suite(replace(files, tests=schedule.deselect()), build)
             sources = Sources({**files.sources, **files.tests}, files.origins)
-            total = sum(schedule.classes.values()) + len(cases)
+            total = sum(schedule.classes.values()) + len(selected)
             can_continue = self._run_classes(suite, ClassRuns(schedule, console, sources, total))
-            if can_continue and assignment and cases:
-                self._run_cases(suite, assignment, cases, sources)
+            if can_continue and cases and selected:
+                self._run_cases(suite, cases, selected, sources)
         # A suite can run excluded tests. Only its results show which, and an error leaves that unknown.
         if schedule.may_have_suite and not console.errors:
             self._note_excluded(module, schedule)
@@ -266,19 +260,18 @@ class ProjectRun:
             self._console.errors.append(f"JUnit ignored all tests of {abbreviate(missing)}")
         return True
 
-    def _run_cases(self, suite: Suite, assignment: Assignment, names: set[str], sources: Sources) -> None:
-        from cluster.io_tests.dialogs import lacks_screen
-        from cluster.teaching.cli.assignment_tests import run_cases  # slow to import
-        from cluster.teaching.scoring.points.dialogs import offer_dialogs
-
+    def _run_cases(self, suite: Suite, cases: Cases, names: set[str], sources: Sources) -> None:
         console = self._console
-        results = run_cases(suite, assignment, self._runtimes, names)
+        results = cases.run(suite, self._runtimes, names)
         console.collect(
             f"running {pluralize(len(names), 'test')} by input and output", results, sources, bool
         )
         is_headless = any(test.test_class == GROUP and lacks_screen(test.message) for test in console.tests)
-        if is_headless and offer_dialogs(self._settings, suite.files.sources.values()):
-            console.note(f"hint: To answer dialogs with the tests' input, write `dialogs: console` in {FILE}")
+        is_unanswered = is_headless and not self._settings.answers_dialogs
+        if is_unanswered and has_dialogs(suite.files.sources.values()) and can_read_settings():
+            console.note(
+                f"hint: To answer dialogs with the tests' input, write `dialogs: console` in {SETTINGS_FILE}"
+            )
 
     def _read_build(self, module: Module) -> BuildSettings:
         if not module.build_file:
@@ -293,11 +286,11 @@ class ProjectRun:
     def _create_suite(self, files: ModuleFiles, build: BuildSettings) -> Suite:
         options = self._options
         runtimes = self._runtimes
-        stated = self._settings.java_settings
-        given = {**list_given(replace(stated, locale="")), **options.java}
-        if stated.locale:
-            given["properties"] = {**stated.locale_properties, **given.get("properties", {})}
-        limits = {**list_given(self._settings.limits), **options.limits}
+        stated = self._settings.java
+        given = {**stated, **options.java}
+        if "properties" in stated:
+            given["properties"] = {**stated["properties"], **options.java.get("properties", {})}
+        limits = {**self._settings.limits, **options.limits}
         release = self._project.layout.java_release
         java = plan_java(release, runtimes, preview=build.preview)
         if java.is_missing and "version" not in given:

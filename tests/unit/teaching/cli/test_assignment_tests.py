@@ -1,50 +1,34 @@
-"""The input/output tests of `javacluster test`, with a function in place of the cluster."""
+"""`javacluster test` in a project with an assignment.yml, with a function in place of the cluster."""
 
 import base64
-from types import SimpleNamespace
 
 import pytest
 
-from cluster.api.schemas import ProgramResult, ReturnedFile, RunResult
-from cluster.cli.project_tests import ModuleFiles
-from cluster.cli.testing.io_files import find_pairs, read_file_settings
-from cluster.client.errors import Unfinished
+from cluster.api.schemas import ReturnedFile
+from cluster.cli.testing.settings import read_project_settings
 from cluster.errors import ConfigError
 from cluster.projects.model import read_project
-from cluster.teaching.cli.assignment_tests import read_cases, run_cases
 from cluster.wire.jobs import Verdict
 from tests.support.folders import made
-
-SOURCES = {"Kiln.java": "class Kiln { }"}
-PAIR = {"1.in": "20", "1.out": "30"}
-RUNTIMES = SimpleNamespace(request=SimpleNamespace(files=100))
-
-
-def respond(verdict=Verdict.OK, **fields):
-    return lambda request: ProgramResult(
-        job="j", verdict=verdict, runs=(RunResult(verdict=verdict, **fields),) * len(request.tests)
-    )
+from tests.support.projects.io_tests import PAIR, SOURCES, respond, run_project
 
 
 @pytest.fixture
 def run(tmp_path):
-    """Return the verdicts and the requests of a project whose jobs have the results of a function."""
+    return lambda files, text, *rest: run_project(tmp_path, files | {"assignment.yml": text}, *rest)
 
-    def run_project(files, text, create_result, data=None):
-        project = read_project(made(tmp_path / "task", **SOURCES, **files, **{"assignment.yml": text}))
-        settings = read_file_settings(project.folder, pytest.fail)
-        assignment = read_cases(project, find_pairs(project, project.modules[0], settings), settings)
-        requests = []
 
-        def send(request, _uploads):
-            requests.append(request)
-            return create_result(request)
-
-        suite = SimpleNamespace(files=ModuleFiles(SOURCES, {}, data or {}, [], {}), send=send)
-        results = run_cases(suite, assignment, RUNTIMES, {case.name for case in assignment.cases})
-        return [test.verdict for result in results for test in result.unit_tests], requests
-
-    return run_project
+@pytest.mark.parametrize(
+    "expected",
+    ["30", "30 °C".encode("cp1252"), b"3\r0", b"\0\xff", "30\n" * 100_000],
+    ids=["text", "legacy", "cr", "binary", "long"],
+)
+@pytest.mark.parametrize("printed", ["30 °C", "3\r0"])
+def test_an_empty_file_changes_neither_requests_nor_verdicts(tmp_path, expected, printed):
+    files = PAIR | {"1.out": expected, "2.in": "", "2.out": ""}
+    create_result = respond(Verdict.WRONG_ANSWER, stdout=printed)
+    plain = run_project(tmp_path, files, create_result, main_class="Kiln")
+    assert run_project(tmp_path, files | {"assignment.yml": ""}, create_result, main_class="Kiln") == plain
 
 
 def test_a_request_has_the_input_files_and_no_output_of_an_earlier_run(run):
@@ -89,21 +73,11 @@ def test_a_program_gets_the_projects_output_folder(run):
     assert "reports/.javacluster-folder" in request.files
 
 
-def test_tests_that_a_deadline_cuts_off_get_another_job(run):
-    def finish_one(request):
-        if len(request.tests) == 1:
-            return respond()(request)
-        runs = (RunResult(verdict=Verdict.OK), RunResult(verdict=Verdict.EXPIRED))
-        raise Unfinished("late", ProgramResult(job="j", verdict=Verdict.EXPIRED, runs=runs))
-
-    verdicts, requests = run(PAIR | {"2.in": "5", "2.out": "15"}, "", finish_one)
-    assert (verdicts, [test.name for test in requests[1].tests]) == (["passed", "passed"], ["2"])
-
-
 def test_invalid_settings_are_refused_and_tests_that_need_a_solution_get_a_warning(tmp_path):
     with pytest.raises(ConfigError, match="colour"):
-        read_file_settings(made(tmp_path, **{"assignment.yml": "colour: red"}), pytest.fail)
+        read_project_settings(made(tmp_path, **{"assignment.yml": "colour: red"}), pytest.fail)
     warnings = []
     folder = made(tmp_path, **{"assignment.yml": "calls: [f()]\ntests: [{stdin: a}, {expected: b}]"})
-    assert [test.expected for test in read_file_settings(folder, warnings.append).tests] == ["b"]
+    settings = read_project_settings(folder, warnings.append)
+    assert settings.read_cases(read_project(folder), [], with_own_tests=True).names == ["1"]
     assert "need the solution" in warnings[0]
