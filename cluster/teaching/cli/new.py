@@ -9,10 +9,10 @@ from pathlib import Path
 
 import click
 
+from cluster.config.json_schema import format_schema, generate_schema
 from cluster.errors import ConfigError, EnvironmentFault
 from cluster.formatting import abbreviate, shown
-from cluster.teaching.plugin.schema import render_schema
-from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.model.settings import FILE, Settings
 from cluster.teaching.scoring.templates import KINDS, read_examples, read_template
 
 _EXAMPLES = "examples"
@@ -80,3 +80,8 @@ def _write(files: Mapping[str, bytes], folder: Path) -> None:
         raise EnvironmentFault(
             f"{error.filename or folder}: {error.strerror}: name another folder"
         ) from error
+
+
+def render_schema() -> bytes:
+    """Return the JSON Schema of assignment.yml, which editors read."""
+    return format_schema(generate_schema(Settings, FILE, has_bare_texts=True))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Mapping
-from functools import partial
 from itertools import count
 from typing import Any, TypeVar
 
@@ -42,11 +41,10 @@ from cluster.gateway.store.store import JobStore
 from cluster.ids import Role, State, Status
 from cluster.limits import HIGHEST, Limits
 from cluster.node.extensions import select_extensions
-from cluster.teaching.exercise_server.extension import Exercises
-from cluster.teaching.exercise_server.lti.http_client import FetchResponse
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.deferreds import success_result_of
+from tests.support.repository import HAS_TEACHING
 from tests.support.store.job_store import perform, refuse_writes
 
 JOB = "0123456789abcdef0123456789abcdef"
@@ -244,15 +242,16 @@ class Gateway:
             report_fault=self.faults.__setitem__,
             store_status=lambda: self.store_status,
         )
-        extensions = [partial(Exercises, fetch=self._fetch_platform)]
-        if not self.settings.exercises:
-            extensions = select_extensions(self.settings, self.clock)
-        self.resource = gateway_resource(self.context, extensions)
-        (self.exercises,) = self.resource.site.extensions
+        self.resource = gateway_resource(self.context, self._select_extensions())
+        self.exercises = next(iter(self.resource.site.extensions), None)
         self.client = client_of(self.resource)
 
-    def _fetch_platform(self, *request):
-        return self.call_platform(*request).addCallback(lambda fields: FetchResponse(*fields))
+    def _select_extensions(self):
+        if not (HAS_TEACHING and self.settings.exercises):
+            return select_extensions(self.settings, self.clock)
+        from tests.support.teaching.fake_extension import select_exercises
+
+        return select_exercises(self)
 
     def _new_id(self) -> str:
         """Return `JOB` until a job with that id is stored."""

@@ -3,8 +3,8 @@
 
 import { digest } from "./digest.js";
 import { BLANK } from "./examples.js";
-import { packageOf } from "./java-text.js";
 import { migrateOrigin } from "./exercise-migrations.js";
+import { packageOf } from "./java-text.js";
 import { baseName, isSource, parseProject } from "./project.js";
 import { SavedProjects } from "./saved.js";
 

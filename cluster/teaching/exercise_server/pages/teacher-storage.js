@@ -2,9 +2,9 @@
 
 import { confirm } from "./dialogs.js";
 import { digest } from "./digest.js";
+import { listUnownedItems, takeOldToken, UNOWNED_AUTHOR } from "./exercise-migrations.js";
 import { FolderDraft } from "./folder-draft.js";
 import { OWN_URL } from "./gateway.js";
-import { listUnownedItems, takeOldToken, UNOWNED_AUTHOR } from "./exercise-migrations.js";
 import { findKeys, move, read, write } from "./storage.js";
 import { forgetTrials } from "./student-storage.js";
 
