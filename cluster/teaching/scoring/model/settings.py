@@ -14,10 +14,10 @@ from cluster.api.returned_files import is_valid_name
 from cluster.api.schemas import LibraryName, Lint
 from cluster.config.schema_errors import faults
 from cluster.config.section import Section
-from cluster.config.typed_values import convert_scalars
 from cluster.config.yaml import Scalar, find_repeated_keys, one_line, read_scalars, with_lines
 from cluster.errors import ConfigError
 from cluster.teaching.scoring.model.settings_errors import describe_fault
+from cluster.teaching.scoring.model.typed_values import convert_scalars
 from cluster.text_files import NotText, text_of
 
 FILE = "assignment.yml"
