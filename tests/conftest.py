@@ -49,7 +49,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     if config.option.markexpr == "quick" and scheduling.has_no_quick_tests(collection_path):
         return True
-    return None
+    return scheduling.needs_absent_teaching(collection_path) or None
 
 
 @pytest.hookimpl(wrapper=True)
@@ -69,6 +69,7 @@ def pytest_collection(session: pytest.Session) -> Generator[None, object, object
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     scheduling.mark_occasional_tests_lengthy(items)
+    scheduling.drop_tests_of_absent_teaching(config, items)
     scheduling.mark_quick_tests(items)
     if config.getoption("--timeout") is None:
         scheduling.set_timeouts(items, config.getoption("--stretch", 1.0))

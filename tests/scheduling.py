@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.repository import HAS_TEACHING
+
 HERE = Path(__file__).parent
 
 QUICK_FOLDERS = frozenset({"unit", "protocol", "simulation", "releases"})
@@ -36,6 +38,7 @@ LENGTHY_TIMEOUT_S = 3600
 _SLOW_MODULE = re.compile(
     rb"^pytestmark = \[?\s*pytest\.mark\.(exhaustive|lengthy|occasional)\b", re.MULTILINE
 )
+_TEACHING_MODULE = re.compile(rb"^pytestmark = .*\bpytest\.mark\.teaching\b", re.MULTILINE)
 
 DEFAULT_MARKERS = "not exhaustive and not lengthy"
 """The selection in `pyproject.toml`, for a command that names files or folders."""
@@ -56,6 +59,17 @@ def has_no_quick_tests(path: Path) -> bool:
     if b"mark.main_path" in source:
         return False
     return folder not in QUICK_FOLDERS or _SLOW_MODULE.search(source) is not None
+
+
+def needs_absent_teaching(path: Path) -> bool:
+    """Return whether a file is a test module that can't be imported, because this checkout lacks teaching."""
+    return not HAS_TEACHING and path.match("test_*.py") and bool(_TEACHING_MODULE.search(path.read_bytes()))
+
+
+def drop_tests_of_absent_teaching(config: pytest.Config, items: list[pytest.Item]) -> None:
+    if not HAS_TEACHING:
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("teaching")])
+        items[:] = [item for item in items if not item.get_closest_marker("teaching")]
 
 
 def mark_exhaustive(values: Iterable[object], *, quick: int) -> list[object]:

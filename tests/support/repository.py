@@ -10,6 +10,8 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
+HAS_TEACHING = (ROOT / "cluster/teaching").is_dir()
+"""False in the copy that `scripts/try-without-teaching` tests."""
 
 
 def copy_source(target: Path) -> Path:

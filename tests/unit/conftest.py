@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster.teaching.exercise_server.store import exercises
+from tests.support.repository import HAS_TEACHING
 
 
 @pytest.fixture(autouse=True)
@@ -12,4 +12,5 @@ def small_numbers(monkeypatch):
     def count_on(execute, table):
         return execute(f"SELECT coalesce(max(id), 0) + 1 FROM {table}", ()).fetchone()[0]
 
-    monkeypatch.setattr(exercises, "draw_numbers", count_on)
+    if HAS_TEACHING:
+        monkeypatch.setattr("cluster.teaching.exercise_server.store.exercises.draw_numbers", count_on)
