@@ -17,7 +17,7 @@ from selenium.webdriver import Chrome, ChromeOptions, ChromeService
 from frontend import bundle
 from tests.browser.pages import PATIENCE_S, Dashboard, Playground, list_errors, resize
 from tests.integration.live import Live, eventually, live_cluster
-from tests.support.teaching.lti_platform import LearningPlatform
+from tests.support.network.lti_platform import LearningPlatform
 
 REBOUND = "rebound.example"
 """A name that its owner has given this machine's address."""

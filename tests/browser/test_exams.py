@@ -12,8 +12,8 @@ from tests.browser.authors import AuthorPage
 from tests.browser.conftest import TOOL
 from tests.browser.pages import View
 from tests.support.names import make_unique_name
+from tests.support.network.lti_platform import INSTRUCTOR
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.lti_platform import INSTRUCTOR
 
 
 def open_later(page):

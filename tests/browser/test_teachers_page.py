@@ -21,8 +21,8 @@ from tests.browser.conftest import REBOUND, TOOL
 from tests.browser.pages import ExercisePage, TeacherPage, View, resize
 from tests.browser.students import CONSTANT, FORMULA, HOSTILE, NAMES, RIGHT, SQUARE, Class, submit
 from tests.integration.live import eventually, live_cluster
+from tests.support.network.lti_platform import INSTRUCTOR
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.lti_platform import INSTRUCTOR
 
 
 def build_wrong_version():

@@ -10,7 +10,6 @@ import json
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from pathlib import Path
 from typing import Any
 
 import click
@@ -32,8 +31,8 @@ from tests.documentation.hints import hints_page
 from tests.documentation.markdown import GENERATED, format_table, read_attributes, to_cell
 from tests.documentation.python_client import python_page
 from tests.support.gateway.fake_gateway import Gateway
+from tests.support.repository import DOCS as DOCS
 
-DOCS = Path(__file__).parents[2] / "docs"
 PAGES = DOCS / "reference"
 
 SHARED_FRACTION = 0.25

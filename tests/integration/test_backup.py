@@ -15,9 +15,9 @@ from cluster.gateway.store.backup import open_read_only
 from cluster.gateway.store.tables import count_contents
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import eventually, javacluster, live_cluster
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.store import postgres
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.lti_platform import LearningPlatform
 
 PAGE = Path(__file__).parents[2] / "docs/operate/backup.md"
 ECHO = """class A { public static void main(String[] a) throws Exception {

@@ -9,10 +9,10 @@ from cluster.client import Client, look
 from cluster.teaching.api.exercises import Enrolment
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import STEADY, Live, javacluster
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.network.ports import free_base_port
 from tests.support.releases import LAST, RELEASES, runs_release, source_of
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.lti_platform import LearningPlatform
 from tests.support.waiting import eventually
 
 SOLUTION = """public class Main { public static void main(String[] arguments) {

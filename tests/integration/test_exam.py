@@ -17,8 +17,8 @@ from cluster.teaching.api.exercises import RulesAsked
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import Live, eventually
 from tests.support.engine.prepared import java_settings
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.store.postgres import needed, running
-from tests.support.teaching.lti_platform import LearningPlatform
 
 pytestmark = needed
 

@@ -15,6 +15,8 @@ from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.folders import made
 from tests.support.names import make_unique_name
 
+pytestmark = pytest.mark.teaching
+
 BANK = Path(__file__).parents[2] / "examples/bank"
 STARTER = (BANK / "Account.java").read_text()
 SOLUTION = (BANK / "solution/Account.java").read_text()

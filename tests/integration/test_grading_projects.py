@@ -18,6 +18,8 @@ from tests.support.folders import made
 from tests.support.projects.maven import offline_maven
 from tests.support.releases import RELEASES, source_of
 
+pytestmark = pytest.mark.teaching
+
 POM = """<project><dependencies><dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId>
 <version>debian</version></dependency></dependencies></project>"""
 CLASS = {

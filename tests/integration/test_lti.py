@@ -5,8 +5,8 @@ import json
 from cluster.client import Client
 from cluster.teaching.client.exercises import Link, StudentClient
 from tests.integration.live import eventually, javacluster, live_cluster
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.teaching.exercise_world import build_version
-from tests.support.teaching.lti_platform import LearningPlatform
 
 SOLUTION = """public class Main { public static void main(String[] arguments) {
     System.out.println(2 * new java.util.Scanner(System.in).nextInt()); } }"""

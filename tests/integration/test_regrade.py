@@ -28,9 +28,9 @@ from cluster.teaching.exercise_server.store import attempts, exercises, standing
 from tests.integration.live import Live, eventually
 from tests.releases.stores.record import configure_store
 from tests.support.engine.prepared import java_settings
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.store.postgres import needed, running
 from tests.support.teaching.doubling import RIGHT, WRONG, build_doubling, write_solution
-from tests.support.teaching.lti_platform import LearningPlatform
 
 pytestmark = needed
 

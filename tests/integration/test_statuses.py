@@ -54,8 +54,8 @@ from tests.integration.status_table import (
     TABLE,
     data,
 )
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.teaching.exercise_world import FILES, build_version
-from tests.support.teaching.lti_platform import LearningPlatform
 
 pytestmark = [
     pytest.mark.skipif(shutil.which("curl") is None, reason="needs curl"),

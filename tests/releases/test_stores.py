@@ -53,9 +53,11 @@ from tests.releases.stores.record import (
     configure_store,
 )
 from tests.support.engine.prepared import java_settings
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.releases import LAST, RELEASES, ROOT, is_at_least, source_of
 from tests.support.store import postgres
-from tests.support.teaching.lti_platform import LearningPlatform
+
+pytestmark = pytest.mark.teaching
 
 DECODERS = {
     "0.4.0": "cluster.grading.published.version",

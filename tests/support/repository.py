@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
+DOCS = ROOT / "docs"
 HAS_TEACHING = (ROOT / "cluster/teaching").is_dir()
 """False in the copy that `scripts/try-without-teaching` tests."""
 

@@ -5,20 +5,26 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from cluster import extensions
 from cluster.extensions import load_plugins
-from cluster.teaching import plugin
-from cluster.teaching.plugin import commands
 
 
+@pytest.mark.teaching
 def test_a_topic_has_the_modules_of_the_parts_that_are_present(monkeypatch):
+    from cluster.teaching.plugin import commands
+
     monkeypatch.setattr(extensions, "PARTS", ("absent", "teaching"))
     assert load_plugins("commands") == [commands]
     assert load_plugins("unknown") == []
 
 
+@pytest.mark.teaching
 def test_each_module_of_the_plugin_is_listed_with_the_module_that_loads_it():
     """A topic with a typing error would otherwise look like a part that is absent."""
+    from cluster.teaching import plugin
+
     loaders = dict(re.findall(r"(?m)^\| `(\w+)` \|.*\| `([\w.]+)` \|$", plugin.__doc__))
     assert {*loaders} == {file.stem for file in Path(plugin.__file__).parent.glob("[!_]*.py")}
     for topic, module in loaders.items():

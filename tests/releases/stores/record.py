@@ -26,9 +26,9 @@ from tests.releases.stores.term import fill_term
 from tests.releases.stores.traces import submit_traces, wait_for_traces
 from tests.releases.stores.voters import record_voters
 from tests.releases.stores.windows import submit_windows
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.releases import is_at_least
 from tests.support.store import postgres
-from tests.support.teaching.lti_platform import LearningPlatform
 
 HERE = Path(__file__).parent
 TOOL, PLATFORM = "https://tool.test", "https://platform.test"

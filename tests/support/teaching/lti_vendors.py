@@ -4,7 +4,7 @@ import json
 from collections import defaultdict
 from datetime import datetime
 
-from tests.support.teaching.lti_platform import LearningPlatform
+from tests.support.network.lti_platform import LearningPlatform
 
 
 def parse_time(text):

@@ -12,8 +12,8 @@ from cluster.teaching.exercise_server.lti import keys
 from cluster.teaching.exercise_server.store import courses, exercises
 from cluster.teaching.exercise_server.store.lti import read_key
 from tests.support.gateway.fake_gateway import header
+from tests.support.network.lti_platform import FORM, LearningPlatform
 from tests.support.teaching.exercise_world import ExerciseWorld
-from tests.support.teaching.lti_platform import FORM, LearningPlatform
 
 TOOL = "https://tool.test"
 

@@ -9,8 +9,6 @@ from cluster.cli import announcements
 from cluster.cli.announcements import Announcer
 from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import read_project
-from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.cli.assignment_files import announce_assignment
 from tests.support.clients.cli import Gateway, invoke, set_response
 from tests.support.folders import made
 
@@ -142,7 +140,11 @@ def test_tests_that_cannot_open_files_get_only_junits_settings():
     assert list(files.data) == ["junit-platform.properties"]
 
 
+@pytest.mark.teaching
 def test_an_assignments_data_and_links_to_other_places_are_announced(tmp_path, capsys):
+    from cluster.teaching.assignments.folder import read_assignment
+    from cluster.teaching.cli.assignment_files import announce_assignment
+
     made(tmp_path, **{"task/1.in": "grades.csv", "task/grades.csv": "ann", "task/README.md": "text"})
     Path("task/1.out").symlink_to("../a.txt")
     announce_assignment(read_assignment(Path("task")))

@@ -11,8 +11,6 @@ from cluster.cli.json_output import confirm, json_option, print_json
 from cluster.local.diagnosis import Finding, Status
 from tests.support.clients.command_tree import list_commands, select_with_option
 from tests.support.folders import made
-from tests.support.teaching.grading_files import TEST
-from tests.support.teaching.grading_gateway import GradingGateway, serving
 
 
 @click.command()
@@ -41,10 +39,14 @@ def test_command_without_a_result_prints_nothing():
     assert (ran.exit_code, ran.stdout) == (1, "")
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("argument", "points"), [("class", {"ann": 1, "bob": 0}), ("--check", {"the solution": 1})]
 )
 def test_grade_prints_the_points_of_each_submission(tmp_path, monkeypatch, argument, points):
+    from tests.support.teaching.grading_files import TEST
+    from tests.support.teaching.grading_gateway import GradingGateway, serving
+
     right = "class Bank { void pays() { } }"
     files = {"bank/BankTest.java": TEST, "bank/solution/Bank.java": right}
     files |= {"class/ann/Bank.java": right, "class/bob/Bank.java": "class Bank { }"}

@@ -21,7 +21,6 @@ from cluster.client.address import split_address
 from cluster.client.errors import Unreachable
 from cluster.client.retry import Attempts, Gateways
 from cluster.errors import RemoteProtocolError, Unavailable
-from cluster.teaching.client.exercises import Link, StudentClient
 from tests.support.clients.raw_http import (
     AT_ONCE,
     BAD_GATEWAY,
@@ -172,7 +171,10 @@ def test_the_connect_timeout_limits_neither_upload_nor_response(monkeypatch):
         assert Client(url, retry=Retry(tries=1)).run("a" * 20_000_000).job == "j"
 
 
+@pytest.mark.teaching
 def test_a_students_client_stops_waiting_after_its_timeout():
+    from cluster.teaching.client.exercises import Link, StudentClient
+
     def stay_silent(connection):
         read_request(connection)
         connection.recv(1)

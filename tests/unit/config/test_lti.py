@@ -4,8 +4,8 @@ import msgspec
 import pytest
 
 from cluster.config.lti import LtiSettings, parse_origin
+from tests.support.network.lti_platform import LearningPlatform
 from tests.support.node_config import parse_node, problems_of
-from tests.support.teaching.lti_platform import LearningPlatform
 
 
 @pytest.mark.parametrize(

@@ -20,6 +20,8 @@ from cluster.wire.jobs import JobResult, Refusal, RefusalReason, Verdict
 from tests.support.gateway.fake_gateway import JOB
 from tests.support.gateway.tenant_routes import JUDGE0, SECRET, SOURCE, call, gateway_of_ann  # noqa: F401
 
+pytestmark = pytest.mark.teaching
+
 
 @pytest.fixture
 def logs(tmp_path):

@@ -10,6 +10,8 @@ from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationRea
 from tests.support.folders import made
 from tests.support.projects.checkstyle import plugin, pom
 
+pytestmark = pytest.mark.teaching
+
 GROOVY = "plugins { id 'checkstyle' }\n"
 
 

@@ -9,8 +9,6 @@ import pytest
 
 from cluster.cli.project_tests import read_module_files
 from cluster.projects.model import find_project_folder, read_project
-from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.scoring.model.assignment import UNNAMED
 from tests.support.folders import made
 
 LAYOUTS = json.loads(
@@ -28,8 +26,12 @@ def test_a_layout_gives_its_sources_tests_resources_jars_and_java_version(tmp_pa
     assert json.loads(json.dumps(modules)) == row["modules"]
 
 
+@pytest.mark.teaching
 @each_layout
 def test_an_assignment_has_the_same_sources_and_resources(tmp_path, row):
+    from cluster.teaching.assignments.folder import read_assignment
+    from cluster.teaching.scoring.model.assignment import UNNAMED
+
     found = read_assignment(made(tmp_path, **row["files"], **{"1.in": "", "1.out": ""}))
     sources = {path for module in row["modules"] for path in module["sources"] + module["tests"]}
     resources = {name for module in row["modules"] for name in module["resources"] | module["test_resources"]}
@@ -78,11 +80,14 @@ def test_a_module_gets_the_classes_that_it_uses_and_keeps_its_own_resources(tmp_
     assert found.data == {"start.txt": b"1", "src/main/resources/start.txt": b"1", "pages/a.html": b""}
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("build", "folder"), [("pom.xml", "target/test-classes"), ("build.gradle", "build/resources/test")]
 )
 @pytest.mark.parametrize("is_named", [True, False])
 def test_resources_are_in_the_builds_output_folder_if_a_source_names_it(tmp_path, build, folder, is_named):
+    from cluster.teaching.assignments.folder import read_assignment
+
     test = f'class ATest {{ @Test void a() {{ read("{folder if is_named else "."}/a.txt"); }} }}'
     made(tmp_path, **{build: "", "src/test/java/ATest.java": test, "src/test/resources/a.txt": "a"})
     project = read_project(tmp_path)
@@ -90,6 +95,7 @@ def test_resources_are_in_the_builds_output_folder_if_a_source_names_it(tmp_path
     assert (f"{folder}/a.txt" in read_assignment(tmp_path).data[0].paths) == is_named
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("header", "arguments", "root"),
     [
@@ -102,5 +108,7 @@ def test_resources_are_in_the_builds_output_folder_if_a_source_names_it(tmp_path
     ],
 )
 def test_without_starter_code_sources_are_where_a_test_reads_them(tmp_path, header, arguments, root):
+    from cluster.teaching.assignments.folder import read_assignment
+
     test = f"{header} class KilnTest {{ @Test void reads() {{ Path.of({arguments}); }} }}"
     assert read_assignment(made(tmp_path, **{"test/KilnTest.java": test})).source_root == root

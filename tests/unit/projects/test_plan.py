@@ -16,10 +16,6 @@ from cluster.projects.build import read_build_settings
 from cluster.projects.model import read_project
 from cluster.projects.plan import plan_java, plan_jvm_options, plan_limits
 from cluster.projects.settings import BuildSettings
-from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.steps.build_options import read_builds
-from cluster.teaching.assignments.steps.excluded_tests import select_tests
-from cluster.teaching.scoring.points.rubric import build_items
 from tests.support.folders import made
 
 LAYOUTS = json.loads(
@@ -109,12 +105,18 @@ def select_for_test(folder):
 
 
 def select_for_grade(folder):
+    from cluster.teaching.assignments.folder import read_assignment
+    from cluster.teaching.assignments.steps.build_options import read_builds
+    from cluster.teaching.assignments.steps.excluded_tests import select_tests
+    from cluster.teaching.scoring.points.rubric import build_items
+
     assignment = read_assignment(folder)
     assignment = select_tests(assignment, read_builds(assignment))
     keys = {item.key for item in build_items(assignment, None, is_solution=False) if item.unit}
     return keys, assignment.warnings
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("row", LAYOUTS, ids=[row["name"] for row in LAYOUTS])
 def test_test_and_grade_select_the_same_tests_in_each_layout(tmp_path, row):
     made(tmp_path, **row["files"], **{"1.in": "", "1.out": ""})
@@ -123,6 +125,7 @@ def test_test_and_grade_select_the_same_tests_in_each_layout(tmp_path, row):
     assert bool(selected) == any(module["tests"] for module in row["modules"])
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("files", "selected"),
     [
@@ -141,6 +144,7 @@ def test_test_and_grade_apply_the_same_filters(tmp_path, files, selected):
     assert select_for_test(tmp_path) == select_for_grade(tmp_path)[0] == selected
 
 
+@pytest.mark.teaching
 def test_grade_doubts_each_test_that_maven_and_test_overlook(tmp_path):
     made(tmp_path, **BANK, **UNUSUAL, **surefire(""))
     selected, (counted, warnings) = select_for_test(tmp_path), select_for_grade(tmp_path)

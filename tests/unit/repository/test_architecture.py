@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from cluster.teaching.client.exercises import Link
 from tests.support.clients.raw_http import read_request, response
 from tests.support.network.listeners import listening
 
@@ -46,11 +45,14 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
     assert "twisted.internet.reactor" not in _loaded("import cluster.cli")
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("command", "modules_max"), [("--help", 11), ("status", 70), ("run", 108), ("submit", 90)]
 )
 def test_a_command_imports_few_modules(command: str, modules_max: int, tmp_path: Path) -> None:
     """Imports take most of a short command's time. Only ours count, since Python's vary with its release."""
+    from cluster.teaching.client.exercises import Link
+
     (source := tmp_path / "A.java").write_text("class A { /* \u00e9 */ }", "utf-8")
     requests = []
 

@@ -8,10 +8,9 @@ from collections import Counter
 
 import pytest
 
-from tests.documentation.reference import DOCS
 from tests.hostile.catalogue import ELSEWHERE, NOT_HERE, ROWS
 from tests.hostile.forgeries import FORGERIES
-from tests.support.repository import ROOT
+from tests.support.repository import DOCS, ROOT
 
 PROTOCOL = (DOCS / "internals/protocol.md").read_text(encoding="utf-8")
 HOSTILE = {*(re.sub(r"[a-z]$", "", row.id) for row in ROWS), *ELSEWHERE, *NOT_HERE}

@@ -7,7 +7,6 @@ from cluster.source.java_text import expected_path
 from cluster.source.junit_marks import has_test_mark
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.source.lexer import mask_code, strip_code, tokenize
-from cluster.teaching.scoring.parts.faulty.flattening import flatten, split_tokens
 from tests.support.programs.java_cases import CASES
 
 pytestmark = pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
@@ -26,7 +25,10 @@ def test_the_outline_lists_the_tests_that_junit_runs(case):
         assert has_test_mark(strip_code(case.text)) == (bool(case.tests) and "TestCase" not in case.text)
 
 
+@pytest.mark.teaching
 def test_flattening_keeps_the_tokens(case):
+    from cluster.teaching.scoring.parts.faulty.flattening import flatten, split_tokens
+
     assert split_tokens(flatten(case.text)) == split_tokens(case.text)
 
 

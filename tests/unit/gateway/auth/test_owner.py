@@ -15,7 +15,6 @@ from cluster.gateway.problems import Reply
 from cluster.gateway.routes.route import route, routes_of
 from cluster.gateway.site import gateway_resource
 from tests.support.gateway.fake_gateway import AS_OWNER, JOB, OWNER_TOKEN, Gateway, client_of
-from tests.support.gateway.tenant_routes import CREDENTIALS, JUDGE0, PROJECT, build_gateway, call
 
 FILE = f"/v1/files/{hashlib.sha256(b'data').hexdigest()}"
 
@@ -81,14 +80,20 @@ def test_the_owner_keeps_a_copy_of_a_file_that_was_uploaded_without_a_token():
     assert [gateway.fetch("GET", FILE, headers=each)[0].code for each in (AS_OWNER, {})] == [200, 404]
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("path", ["/v1/student/run", "/v1/student/diagnostics"])
 def test_programs_of_the_owners_exercises_share_no_cache_with_callers_without_a_token(monkeypatch, path):
+    from tests.support.gateway.tenant_routes import CREDENTIALS, PROJECT, build_gateway, call
+
     gateway = build_gateway(monkeypatch)
     assert call(gateway, CREDENTIALS["student"], "POST", path, PROJECT)[0] == 200
     assert gateway.owner()[0] == OWNER
 
 
+@pytest.mark.teaching
 def test_a_drop_in_client_may_send_any_key(monkeypatch):
+    from tests.support.gateway.tenant_routes import JUDGE0, build_gateway, call
+
     gateway = build_gateway(monkeypatch)
     token = json.loads(call(gateway, "any key", "POST", "/submissions", JUDGE0)[1])["token"]
     assert call(gateway, "another key", "GET", f"/submissions/{token}")[0] == 200
@@ -114,7 +119,10 @@ def test_a_peer_names_a_job_only_to_another_node(sent, is_named):
     assert (response.code, JOB[:8].encode() in body) == (200, is_named)
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(("token", "is_named"), [(None, False), ("wrong", False), (OWNER_TOKEN, True)])
 def test_metrics_respond_to_all_and_name_tenants_only_to_a_token(token, is_named):
+    from tests.support.gateway.tenant_routes import call
+
     status, body = call(Gateway(), token, "GET", "/metrics")
     assert (status, b"ann" in body) == (200, is_named)

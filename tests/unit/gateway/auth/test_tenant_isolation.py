@@ -34,6 +34,8 @@ from tests.support.gateway.tenant_routes import (
     gateway_of_ann,  # noqa: F401 (a fixture)
 )
 
+pytestmark = pytest.mark.teaching
+
 PUBLIC = {
     ("GET", path)
     for paths in (

@@ -19,8 +19,8 @@ from cluster.gateway.compat.piston.routes import BASE as PISTON
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.limits import HIGHEST, Limits
-from tests.documentation.reference import DOCS
 from tests.support.gateway.fake_gateway import Gateway, a_view
+from tests.support.repository import DOCS
 
 SOURCE = "public class A { public static void main(String[] a) { } }"
 METHODS = {"GET", "POST", "PUT", "DELETE"}

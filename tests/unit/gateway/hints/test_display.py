@@ -7,7 +7,6 @@ from cluster.api.schemas import ProgramResult
 from cluster.cli.hints import format_hints
 from cluster.gateway.hints.finder import IN_HINT, find_hints, format_first
 from cluster.gateway.mcp.results import format_run_result
-from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import Compilation, Diagnostic, JobResult, Run, TestVerdict, UnitTest, Verdict
 
@@ -76,11 +75,14 @@ def test_a_run_with_a_fallback_or_a_screen_gets_no_hint(run):
     assert find(run) == ()
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("packages", "advice"),
     [(("other", "javafx.util", "javafx.stage"), "Use Swing"), (("javafx.util",), "Map.entry")],
 )
 def test_javafx_gets_an_alternative_also_in_a_grade(packages, advice):
+    from cluster.teaching.scoring.points.responses import ProgramOutcome
+
     (hint,) = find(compilation=miss_packages(*packages))
     assert hint.code == "javafx"
     assert hint.line == 2

@@ -24,6 +24,8 @@ from cluster.gateway.parsing.json_body import (
 from cluster.limits import MIB
 from tests.support.gateway.tenant_routes import ROUTES, call, gateway_of_ann  # noqa: F401 (a fixture)
 
+pytestmark = pytest.mark.teaching
+
 JSON_ROUTES = [route for route, row in ROUTES.items() if isinstance(row.body, dict)]
 MEMORY_MAX = 64 * MIB
 """Bytes that a refusal may allocate at once, with the test's own copies of the body."""

@@ -14,7 +14,6 @@ from cluster.core.effects import Respond
 from cluster.wire.jobs import JobResult, JobRetry, Refusal, RefusalReason, TestVerdict, UnitTest, Verdict
 from tests.support.gateway.fake_gateway import AS_OWNER, JOB, Gateway, a_view, returned
 from tests.support.gateway.operators import fetch_signed
-from tests.support.teaching.exercise_world import ExerciseWorld
 
 SOURCE = "public class Main { public static void main(String[] a) {} }"
 TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736"
@@ -145,7 +144,10 @@ def test_queued_jobs_that_are_deleted_by_their_label_get_one_line_each(gateway):
     assert [line["verdict"] for line in read_lines(gateway)] == ["cancelled"]
 
 
+@pytest.mark.teaching
 def test_the_jobs_of_an_attempt_are_found_by_its_exercise():
+    from tests.support.teaching.exercise_world import ExerciseWorld
+
     world = ExerciseWorld()
     world.submit(world.first)
     world.respond()

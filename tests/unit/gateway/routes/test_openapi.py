@@ -13,8 +13,8 @@ from cluster.config import CompatSettings, GatewaySettings
 from cluster.config.tokens import Token, digest_of
 from cluster.gateway.compat.routes import INTERFACES
 from cluster.gateway.logs import LINES_MAX
-from tests.documentation.reference import DOCS
 from tests.support.gateway.fake_gateway import Gateway, a_view
+from tests.support.repository import DOCS
 
 Name = Literal["jobe", "piston", "judge0"]
 SWITCHED_ON: tuple[tuple[Name, ...], ...] = (

@@ -22,6 +22,8 @@ from tests.support.engine.one_shot_scene import READY
 from tests.support.engine.runner_host import Compiled, Host
 from tests.support.projects.checkstyle import STYLE_CAPS, style_job
 
+pytestmark = pytest.mark.teaching
+
 PROGRAM = style_job({}, "rules", {"A.java": "class A { }"})
 COLD = JobResult(Verdict.OK, "from a new JVM")
 DEADLINE_S = 60.0

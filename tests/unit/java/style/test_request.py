@@ -20,6 +20,8 @@ from cluster.wire.jobs import (
 )
 from tests.support.projects.checkstyle import style_job
 
+pytestmark = pytest.mark.teaching
+
 SOURCES = {"shop/Cart.java": "class Cart { }"}
 JOB = style_job({}, "rules", SOURCES)
 

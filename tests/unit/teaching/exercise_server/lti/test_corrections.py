@@ -4,9 +4,9 @@ import pytest
 
 from twisted.internet.defer import succeed
 
+from tests.support.network.lti_platform import RESULT_SCOPE, LearningPlatform
 from tests.support.teaching.exam_world import PARTS, mark, publish_exam, release
 from tests.support.teaching.gradebook_world import GradebookWorld
-from tests.support.teaching.lti_platform import RESULT_SCOPE, LearningPlatform
 from tests.support.teaching.lti_vendors import Canvas, Moodle, OpenEdx, Sakai
 from tests.support.teaching.lti_world import LtiWorld
 

@@ -8,7 +8,7 @@ from twisted.internet.defer import Deferred, fail, succeed
 
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S, RENEWAL_S
 from cluster.teaching.exercise_server.lti.messages import LEEWAY_S
-from tests.support.teaching.lti_platform import RESULT_SCOPE, LearningPlatform
+from tests.support.network.lti_platform import RESULT_SCOPE, LearningPlatform
 from tests.support.teaching.lti_vendors import Canvas, OpenEdx, Sakai
 from tests.support.teaching.lti_world import LtiWorld
 

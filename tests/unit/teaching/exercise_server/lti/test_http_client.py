@@ -13,7 +13,7 @@ from cluster.config.lti import LtiSettings
 from cluster.teaching.exercise_server.lti.http_client import RESPONSE_BYTES_MAX, create_fetch
 from tests.support.deferreds import failure_result_of, success_result_of
 from tests.support.network.certificates import write_certificate
-from tests.support.teaching.lti_platform import LearningPlatform
+from tests.support.network.lti_platform import LearningPlatform
 
 
 class Exchange:

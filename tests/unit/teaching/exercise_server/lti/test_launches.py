@@ -6,8 +6,8 @@ import pytest
 
 from cluster.teaching.exercise_server.lti.messages import CHOICE_S, LOGIN_S
 from cluster.teaching.exercise_server.routes.link_routes import OFFER_S
+from tests.support.network.lti_platform import CLAIM, GRADES, INSTRUCTOR, SCOPE
 from tests.support.teaching.exercise_world import build_version, describe_publication
-from tests.support.teaching.lti_platform import CLAIM, GRADES, INSTRUCTOR, SCOPE
 from tests.support.teaching.lti_world import TOOL, LtiWorld
 
 

@@ -5,7 +5,7 @@ import json
 from jwt.algorithms import RSAAlgorithm
 
 from cluster.teaching.exercise_server.lti.platforms import parse_key_set
-from tests.support.teaching.lti_platform import create_key
+from tests.support.network.lti_platform import create_key
 
 
 def test_a_key_set_gives_only_its_long_rsa_keys():

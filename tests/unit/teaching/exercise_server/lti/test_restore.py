@@ -8,7 +8,7 @@ import pytest
 from cluster.gateway.store import backup as backups
 from cluster.migrations.store.sqlite import migrate
 from cluster.teaching.exercise_server.lti.gradebook import RENEWAL_S
-from tests.support.teaching.lti_platform import RESULT_SCOPE
+from tests.support.network.lti_platform import RESULT_SCOPE
 from tests.support.teaching.lti_world import LtiWorld
 
 pytestmark = pytest.mark.exhaustive

@@ -6,8 +6,8 @@ from twisted.internet.defer import Deferred, fail, succeed
 
 from cluster.teaching.exercise_server.lti.gradebook import BACKOFF_MAX_S
 from cluster.teaching.exercise_server.lti.sender import HOLD_S
+from tests.support.network.lti_platform import GRADES, SCOPE
 from tests.support.teaching.exercise_world import describe_publication
-from tests.support.teaching.lti_platform import GRADES, SCOPE
 from tests.support.teaching.lti_world import LtiWorld
 
 

@@ -12,8 +12,7 @@ from twisted.internet.defer import fail, succeed
 from cluster.teaching.exercise_server.lti.launches import SESSION_S
 from cluster.teaching.exercise_server.lti.messages import LOGIN_S, TEST_USER
 from cluster.teaching.exercise_server.lti.service import BURST, FORM_BYTES_MAX
-from tests.support.teaching.exercise_world import ExerciseWorld, build_version, describe_publication
-from tests.support.teaching.lti_platform import (
+from tests.support.network.lti_platform import (
     CLAIM,
     GRADES,
     INSTRUCTOR,
@@ -23,6 +22,7 @@ from tests.support.teaching.lti_platform import (
     SCOPE,
     create_key,
 )
+from tests.support.teaching.exercise_world import ExerciseWorld, build_version, describe_publication
 from tests.support.teaching.lti_world import TOOL, LtiWorld
 
 LAUNCH = f"{TOOL}/lti/launch"

@@ -4,10 +4,10 @@ import pytest
 
 from cluster.gateway.store import schema
 from cluster.teaching.exercise_server.store.purge import purge_exercises
+from tests.support.network.lti_platform import CLAIM
 from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.teaching.exercise_world import describe_publication
 from tests.support.teaching.gradebook_world import DAY, build_numbered_version, world_fixture  # noqa: F401 (a fixture)
-from tests.support.teaching.lti_platform import CLAIM
 
 OWN = "/v1/student/course"
 

@@ -12,11 +12,11 @@ from cluster.teaching.scoring.published.version import create_version
 from cluster.wire.jobs import Compilation, JobResult, Run, TimedOutTest, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
 from tests.support.gateway.fake_gateway import JOB
+from tests.support.network.lti_platform import INSTRUCTOR
 from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.teaching.exam_world import PARTS, build_exam, locate, mark, publish_exam, release
 from tests.support.teaching.exercise_world import describe_publication
 from tests.support.teaching.gradebook_world import DAY, GradebookWorld, world_fixture  # noqa: F401 (a fixture)
-from tests.support.teaching.lti_platform import INSTRUCTOR
 from tests.support.teaching.lti_world import TOOL
 
 VERDICTS = (
