@@ -38,13 +38,6 @@ class Round(Generic[Result]):
     def per_s(self) -> float:
         return len(self.results) / self.seconds
 
-    def group_times(self) -> dict[Result, Percentiles]:
-        """Return the statistics of the items with each result."""
-        groups: dict[Result, list[float]] = {}
-        for result, seconds in zip(self.results, self.durations, strict=True):
-            groups.setdefault(result, []).append(seconds)
-        return {result: Percentiles.of(durations) for result, durations in groups.items()}
-
 
 def drive(
     perform: Callable[[Item], Result],
@@ -73,14 +66,6 @@ def drive(
         timed = list(threads.map(time_item, items))
     seconds = time.perf_counter() - began
     return Round([result for result, _ in timed], [took for _, took in timed], seconds, cpu_s() - used_s)
-
-
-def pace(count: int, per_s: float) -> Iterator[int]:
-    """Yield the numbers below `count` at a fixed rate, as items that do not wait for earlier responses."""
-    began = time.monotonic()
-    for number in range(count):
-        time.sleep(max(0.0, began + number / per_s - time.monotonic()))
-        yield number
 
 
 class Clients(Generic[Result]):

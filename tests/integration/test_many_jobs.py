@@ -1,6 +1,6 @@
 """Ten thousand jobs sent in one go to two slots: `pytest -s -m lengthy tests/integration/test_many_jobs.py`.
 
-The workers are stand-ins that run nothing (`javacluster capacity`); gateway and leader are whole.
+The workers are stand-ins that run nothing (`tests/support/capacity`); gateway and leader are whole.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import pytest
 
 from cluster.local.processes import Process, stop, wait_until
 from tests.integration.live import free_base_port
-from tests.support.capacity import measure
+from tests.support.capacity import launch
 
 pytestmark = pytest.mark.lengthy
 
@@ -37,14 +37,14 @@ def base_port() -> int:
 @pytest.fixture
 def gateway(tmp_path: Path, base_port: int) -> Iterator[Process]:
     """A gateway, a leader, and two stand-in workers of one slot each."""
-    files = measure.make_nodes(tmp_path, 2, 1, base_port)
+    files = launch.make_nodes(tmp_path, 2, 1, base_port)
     started: list[Process] = []
     try:
-        started.append(measure.start_nodes(tmp_path, "leader", files[1:2]))
-        started.append(measure.start_nodes(tmp_path, "workers", files[2:]))
-        measure.wait_for_workers(base_port, 2, tmp_path)
-        started.append(measure.start_nodes(tmp_path, "gateway", files[:1]))
-        assert wait_until(lambda: measure.serves(base_port + 1), 60)
+        started.append(launch.start_nodes(tmp_path, "leader", files[1:2]))
+        started.append(launch.start_nodes(tmp_path, "workers", files[2:]))
+        launch.wait_for_workers(base_port, 2, tmp_path)
+        started.append(launch.start_nodes(tmp_path, "gateway", files[:1]))
+        assert wait_until(lambda: launch.serves(base_port + 1), 60)
         yield started[-1]
     finally:
         stop(reversed(started), 20)

@@ -33,7 +33,7 @@ pytestmark = [
 
 PEERS = (1, 2, 3)
 RECOVERS_S = 60.0
-"""Timeout for a busy machine; `javacluster bench --part failover` measures the real time."""
+"""Timeout for a busy machine; `tests.manual.benchmarks.failover` measures the real time."""
 
 ELECTIONS = 8
 """Most elections until the node whose clock can be set leads; one is enough when no node is behind."""

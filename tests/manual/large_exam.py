@@ -28,7 +28,7 @@ from cluster.teaching.rehearsal.report import format_page
 from cluster.teaching.rehearsal.scenes import Plan, Scene
 from cluster.teaching.workloads import assignment
 from cluster.tools.bench.temporary import temporary_directory
-from tests.support.capacity import measure
+from tests.support.capacity import launch
 from tests.support.network.certificates import write_certificate
 from tests.support.releases import ROOT
 from tests.support.teaching.exercise_world import build_version
@@ -42,10 +42,10 @@ MAIN = "class Main { public static void main(String[] args) { } }"
 
 @contextmanager
 def start_cluster(directory):
-    gateway, leader, *workers = files = measure.make_nodes(directory, WORKERS, SLOTS, BASE_PORT)
+    gateway, leader, *workers = files = launch.make_nodes(directory, WORKERS, SLOTS, BASE_PORT)
     certificate = directory / "https.pem"
     certificate.touch(0o600)
-    write_certificate(certificate, measure.HOST)
+    write_certificate(certificate, launch.HOST)
     os.environ[CA_VARIABLE] = str(certificate)
     for file in files:
         document = yaml.safe_load(file.read_text())
@@ -57,16 +57,16 @@ def start_cluster(directory):
     def start(name, *arguments):
         return spawn([sys.executable, "-m", *map(str, arguments)], ROOT, directory / f"{name}.log")
 
-    started = [measure.start_nodes(directory, "leader", [leader])]
+    started = [launch.start_nodes(directory, "leader", [leader])]
     try:
         started.append(start("workers", "tests.support.teaching.exam_workers", *workers))
         started.append(start("gateway", "cluster.cli", "node", "--config", gateway))
-        measure.wait_for_workers(BASE_PORT, WORKERS, directory)
-        is_ready = wait_until(partial(measure.serves, BASE_PORT + 1), READY_S)
+        launch.wait_for_workers(BASE_PORT, WORKERS, directory)
+        is_ready = wait_until(partial(launch.serves, BASE_PORT + 1), READY_S)
         assert is_ready, (directory / "gateway.log").read_text()
-        yield Target(f"https://{measure.HOST}:{BASE_PORT + 1}", started[-1].pid, (started[0].pid,))
+        yield Target(f"https://{launch.HOST}:{BASE_PORT + 1}", started[-1].pid, (started[0].pid,))
     finally:
-        stop(reversed(started), measure.STOP_S)
+        stop(reversed(started), launch.STOP_S)
 
 
 def rehearse(target, plan):

@@ -17,9 +17,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 from cluster import client
 from cluster.tools import busy_core, http_client
-from cluster.tools.bench import submissions
 from cluster.tools.bench.temporary import temporary_cluster
 from tests.integration.live import free_base_port
+from tests.manual.benchmarks.load import make_busy
 
 TIMEOUT_S = 180
 CALIBRATION_STEPS = 200_000_000
@@ -55,7 +55,7 @@ def send(cluster, request):
 
 def calibrate(cluster):
     """Return the steps of the busy program that take one second of CPU time."""
-    _verdict, result = send(cluster, submissions.make_busy(CALIBRATION_STEPS).request)
+    _verdict, result = send(cluster, make_busy(CALIBRATION_STEPS).request)
     return CALIBRATION_STEPS / result["runs"][0]["cpu_s"]
 
 
@@ -120,7 +120,7 @@ def starve_only_follower(cluster):
 
     def send_program(number):
         time.sleep(number * INTERVAL_S)
-        request = {**submissions.make_busy(steps).request, "limits": {"wall_s": 60, "cpu_s": 30}}
+        request = {**make_busy(steps).request, "limits": {"wall_s": 60, "cpu_s": 30}}
         verdict, result = send(cluster, request)
         return f"{verdict} on the leader" if result.get("worker") == leader else verdict
 

@@ -13,15 +13,6 @@ UNIT_TESTS = 10
 
 _HELLO = 'public class Main { public static void main(String[] a) { System.out.println("hello TAG"); } }'
 
-SLEEPER = 'public class Main { public String run() throws Exception { Thread.sleep(%d); return "%s"; } }'
-"""The source of a program that returns a text, given its milliseconds of sleep and that text."""
-
-_BUSY = """public class Main { public static void main(String[] a) {
-    long odd = 1;
-    for (long i = 0; i < %dL; i++) odd = odd * 31 + 2 * (odd >> 7);
-    System.out.println(odd == 0 ? "" : "TAG");
-} }"""
-
 _SORTING = """import java.util.*;
 public class Main {
     static String tag = "TAG";
@@ -95,12 +86,6 @@ def make_endless_loop() -> Submission:
     """Return a hello-world program that computes for ever after its output."""
     hello = make_hello()
     return attrs.evolve(hello, source=hello.source.replace(";", "; while (true) { }"))
-
-
-def make_busy(steps: int) -> Submission:
-    """Return a program whose CPU time is proportional to `steps`."""
-    tag = secrets.token_hex(8)
-    return Submission(_BUSY.replace("TAG", tag) % steps, [("", f"{tag}\n")])
 
 
 def make_sorting() -> Submission:

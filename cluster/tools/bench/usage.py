@@ -6,15 +6,13 @@ import contextlib
 import os
 import re
 import resource
-import time
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 
 import attrs
 import psutil
 
 from cluster.limits import MIB
-from cluster.tools.load_driver import drive
 
 
 @attrs.frozen
@@ -46,12 +44,6 @@ def tree(roots: Iterable[int]) -> list[Process]:
 def cpu_seconds(roots: Iterable[int]) -> float:
     """Return the CPU time of a tree, including its processes that have exited."""
     return sum(process.cpu_s for process in tree(roots))
-
-
-def measure_cores(roots: Collection[int], seconds: float) -> float:
-    """Return the CPU cores that a tree uses during the next seconds."""
-    waited = drive(time.sleep, [seconds], cpu_s=lambda: cpu_seconds(roots))
-    return waited.cpu_s / waited.seconds
 
 
 def children_cpu_seconds() -> float:

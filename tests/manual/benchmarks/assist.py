@@ -84,7 +84,11 @@ def time_requests(gateway: str, rounds: int) -> dict[str, Percentiles]:
         return kind
 
     with urllib3.PoolManager() as pool:
-        return drive(send, requests, pause_s=PAUSE_S).group_times()
+        done = drive(send, requests, pause_s=PAUSE_S)
+    durations: dict[str, list[float]] = {}
+    for kind, seconds in zip(done.results, done.durations, strict=True):
+        durations.setdefault(kind, []).append(seconds)
+    return {kind: Percentiles.of(each) for kind, each in durations.items()}
 
 
 def _build_requests(tag: str) -> dict[str, tuple[str, object, str]]:

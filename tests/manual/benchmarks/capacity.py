@@ -20,7 +20,7 @@ from tests.manual.benchmarks.options import (
     json_option,
     log,
 )
-from tests.support.capacity.measure import (
+from tests.support.capacity.launch import (
     HOST,
     LEADER,
     READY_S,

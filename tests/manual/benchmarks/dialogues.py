@@ -16,9 +16,10 @@ from cluster.errors import ClusterError
 from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.submissions import make_hello
 from cluster.tools.bench.temporary import temporary_cluster
-from cluster.tools.bench.usage import load, measure_cores, memory_mib
+from cluster.tools.bench.usage import load, memory_mib
 from cluster.tools.load_driver import Log, drive
 from cluster.tools.reports import Measured, Percentiles, join_page, machine, table
+from tests.manual.benchmarks.load import measure_cores
 from tests.manual.benchmarks.options import (
     command,
     describe_run,

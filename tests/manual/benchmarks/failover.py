@@ -25,12 +25,12 @@ from cluster.limits import MIB
 from cluster.local import namespaces
 from cluster.local.cluster import PEERS_MAX, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import temporary_cluster
 from cluster.tools.drill import history, schedule
 from cluster.tools.drill.hosts import cut_links
 from cluster.tools.load_driver import Log
 from cluster.tools.reports import Percentiles, format_json, join_page, machine, table
+from tests.manual.benchmarks.load import SLEEPER
 from tests.manual.benchmarks.options import (
     command,
     log,

@@ -25,11 +25,12 @@ from cluster.local.forks import forked
 from cluster.local.processes import Process, require_free, stop, wait_until
 from cluster.tools.bench import SETTLE_S
 from cluster.tools.bench.temporary import temporary_cluster
-from cluster.tools.bench.usage import cpu_seconds, load, measure_cores
+from cluster.tools.bench.usage import cpu_seconds, load
 from cluster.tools.bench.workloads import PATIENCE
 from cluster.tools.http_client import run_program
-from cluster.tools.load_driver import Log, Round, drive, pace
+from cluster.tools.load_driver import Log, Round, drive
 from cluster.tools.reports import Measured, join_page, machine, table
+from tests.manual.benchmarks.load import measure_cores, pace
 from tests.manual.benchmarks.options import (
     command,
     describe_run,

@@ -33,13 +33,13 @@ from cluster.errors import ClusterError
 from cluster.limits import MIB
 from cluster.local.cluster import GATEWAY, READY_S, LocalCluster
 from cluster.local.processes import wait_until
-from cluster.tools.bench.submissions import SLEEPER
 from cluster.tools.bench.temporary import exit_on_sigterm, temporary_cluster
 from cluster.tools.drill import history
 from cluster.tools.drill.load import REQUEST_TIMEOUT_S, Attempt, exchange
 from cluster.tools.http_client import JSON, OK, read_metric
-from cluster.tools.load_driver import Clients, Log, drive, pace
+from cluster.tools.load_driver import Clients, Log, drive
 from cluster.tools.reports import Percentiles, format_json, machine
+from tests.manual.benchmarks.load import SLEEPER, pace
 from tests.manual.benchmarks.options import (
     base_port_option,
     command,

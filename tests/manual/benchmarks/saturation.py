@@ -20,6 +20,7 @@ from cluster.tools.bench.usage import load
 from cluster.tools.load_driver import Clients, Log
 from cluster.tools.reports import Measured, join_page, machine, table
 from tests.manual.benchmarks.ejection_watch import POLL_S, EjectionWatch
+from tests.manual.benchmarks.load import make_busy
 from tests.manual.benchmarks.options import (
     command,
     describe_run,
@@ -39,7 +40,7 @@ RETRY_S = 0.5
 _KINDS: list[Callable[[], submissions.Submission]] = [
     submissions.make_hello,
     submissions.make_sorting,
-    partial(submissions.make_busy, BUSY_STEPS),
+    partial(make_busy, BUSY_STEPS),
     partial(submissions.make_bank, 5),
 ]
 

@@ -1,4 +1,4 @@
-"""Measures what the cluster itself costs: no-op jobs through one leader, with the Java side simulated.
+"""A cluster whose Java side is simulated, so that a test or benchmark can send it very many jobs.
 
 Everything else is as in production: sockets, TLS, durable records, logs.
 """

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import yaml
 
 from cluster.local.processes import wait_until
-from tests.support.capacity import WINDOW, measure
+from tests.support.capacity import WINDOW, launch
 from tests.support.releases import ROOT
 
 READY_S = 180
@@ -45,7 +45,7 @@ def simulated_cluster(base_port, trees=(ROOT,), database="", workers=1, slots=4,
     """Yield a gateway with these settings for each source tree. Without `database`, they use SQLite."""
     with ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        first, leader, *others = measure.make_nodes(directory, workers, slots, base_port, len(trees))
+        first, leader, *others = launch.make_nodes(directory, workers, slots, base_port, len(trees))
         if database:
             address = directory / "address"
             address.touch(0o600)
@@ -59,9 +59,9 @@ def simulated_cluster(base_port, trees=(ROOT,), database="", workers=1, slots=4,
             file.write_text(yaml.safe_dump(document | {"gateway": settings}))
             process = stack.enter_context(start_nodes([file], tree))
             port = document["members"][document["node"]]["http"]
-            gateways.append(SimulatedGateway((measure.HOST, port), process.pid, file.parent))
+            gateways.append(SimulatedGateway((launch.HOST, port), process.pid, file.parent))
         for gateway in gateways:
             _host, port = gateway.address
-            is_ready = wait_until(lambda port=port: measure.serves(port), READY_S)
+            is_ready = wait_until(lambda port=port: launch.serves(port), READY_S)
             assert is_ready, (gateway.directory / "output").read_text()
         yield gateways

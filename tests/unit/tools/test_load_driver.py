@@ -17,7 +17,7 @@ def test_a_round_has_concurrent_clients_ordered_results_and_its_own_cpu_time():
 
     done = drive(perform, range(9), 3, cpu_s=lambda: next(readings))
     assert (done.results, done.cpu_s) == ([0, 1] * 4 + [0], 5.0)
-    assert {result: times.count for result, times in done.group_times().items()} == {0: 5, 1: 4}
+    assert done.times.count == 9
 
 
 def test_a_failed_item_is_not_retried_and_ends_the_round():
