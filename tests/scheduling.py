@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.repository import HAS_TEACHING
-
 HERE = Path(__file__).parent
+HAS_TEACHING = (HERE.parent / "cluster/teaching").is_dir()
+"""False in the copy that `scripts/try-without-teaching` tests."""
 
 QUICK_FOLDERS = frozenset({"unit", "protocol", "simulation", "releases"})
 """`make test` runs these without their `exhaustive` tests, and of other folders only the main paths."""

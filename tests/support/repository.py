@@ -11,8 +11,6 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-HAS_TEACHING = (ROOT / "cluster/teaching").is_dir()
-"""False in the copy that `scripts/try-without-teaching` tests."""
 
 
 def copy_source(target: Path) -> Path:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.repository import HAS_TEACHING
+from tests.scheduling import HAS_TEACHING
 
 
 @pytest.fixture(autouse=True)

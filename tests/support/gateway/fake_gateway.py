@@ -43,8 +43,8 @@ from cluster.limits import HIGHEST, Limits
 from cluster.node.extensions import select_extensions
 from cluster.wire.jobs import Compilation, JobResult, Piece, Refusal, Run, Verdict
 from cluster.wire.messages import DispatchKey, Progressed
+from tests.scheduling import HAS_TEACHING
 from tests.support.deferreds import success_result_of
-from tests.support.repository import HAS_TEACHING
 from tests.support.store.job_store import perform, refuse_writes
 
 JOB = "0123456789abcdef0123456789abcdef"
