@@ -1,47 +1,51 @@
-// The screen that makes or corrects an exercise. It is a view of a folder: the gateway applies all rules.
+// The screen on which a teacher makes or corrects an exercise. It edits a draft of an assignment's folder, with one
+// tab for each kind of file. The gateway checks and publishes that folder, so this screen has no rule of grading.
+//
+// - The draft and `#view` hold all state, and `#render` derives the screen from them. Only the editors of code, rows
+//   and points keep text of their own, so `#fillEditor` must follow when something else changes their files.
+// - The code editor renames a file after its class, but only after a delay. `#code.leave()` does that at once.
+//   It must come before anything reads or replaces the draft's files, which might otherwise have an old name.
+// - Settings exist twice: in the fields, and in the text of assignment.yml. Only the gateway converts between them
+//   (`draft.settle()`). That must happen before the folder is sent, and when the tab with the text opens or closes.
+// - A check holds until the next edit. Publish checks first if necessary, and only one of the two runs at a time.
+// - If somebody else has published meanwhile, both fail with a `Conflict`, until the teacher chooses to overwrite.
 
-import { drawRemarks, drawReport, mentionWarnings, summarizeReport } from "./check-report.js";
+import { CheckPane } from "./check-pane.js";
+import { mentionWarnings, summarizeReport } from "./check-report.js";
 import { Comparison } from "./comparison.js";
 import { confirm, menu, Notice } from "./dialogs.js";
 import { describeConverted } from "./disk.js";
-import { announce, button, download, el, icon } from "./dom.js";
-import { askDoubts } from "./doubts.js";
+import { button, download, el, icon } from "./dom.js";
 import { FolderCode } from "./folder-code.js";
 import { FolderPoints } from "./folder-points.js";
 import { Conflict, FolderPublisher } from "./folder-publisher.js";
+import { GivenFiles } from "./given-files.js";
 import { formatError } from "./grade-notes.js";
-import { drawState } from "./grades.js";
 import { askAboutParts, omitIfEmpty } from "./part-questions.js";
-import { baseName, bytesOf, isSource } from "./project.js";
+import { baseName, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
-import { GatewayError, hasStatus } from "./requests.js";
-import { drawStatement } from "./statement.js";
-import { escapePattern, findEmptyCall, listRows, matches, setNames, TestRows } from "./test-rows.js";
-import { count, listNames } from "./text.js";
+import { hasStatus } from "./requests.js";
+import { PreviewPane } from "./statement-preview.js";
+import { findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
+import { listNames } from "./text.js";
 
 /** @typedef {import("./folder-draft.js").Part | "points"} Tab */
-/** The last check. `edits` is the draft's count when it was sent.
- * @typedef {{kind: "none" | "running"} | {kind: "passed", result: PublishedFolder, edits: number}
- *   | {kind: "failed", error: unknown}} Check */
-/** All that the screen shows besides the draft. `tests` are those of the last check that has passed.
+/** @typedef {import("./check-pane.js").Check} Check */
+/** All that the screen shows besides the draft. `side` names the pane beside the editor: "preview" or "report".
+ * `tests` are those of the last check that has passed.
  * @typedef {{tab: Tab, side: string, check: Check, tests: CheckReport["tests"]}} View */
 
-const PREVIEW_DELAY_MS = 300;
-
-/** @type {Record<Tab, [string, string]>} */
+/** The label and the hint of each tab.
+ * @type {Record<Tab, [string, string]>} */
 const TABS = {
   statement: ["Statement", "The task, in Markdown. Its first heading is the title."],
   solution: ["Solution", "Students never see it. It must pass all tests."],
   starter: ["Starter code", "Students begin with it. Check lists the files that they get."],
-  rows: ["Inputs and calls", "Of a hidden test, students see only the name and the verdict."],
+  rows: ["Inputs and calls", "Of a hidden test, students see only the name and whether it passed."],
   junit: ["JUnit tests", "Each method with @Test is a test. Students do not get these files."],
   points: ["Grading", "Points and the time limit. An empty field has its grey value."],
   other: ["Other files", "Data, images, and assignment.yml with all settings."],
 };
-
-/** @type {(id: string, label: string) => HTMLElement} */
-const drawPane = (id, label) =>
-  el("div", { id, class: "view", role: "region", "aria-label": label, tabindex: 0 });
 
 /** @type {(tabs: HTMLElement, name: string) => void} */
 function markTab(tabs, name) {
@@ -59,7 +63,6 @@ function describeSaving({ isUnfinished, saver }) {
     : "Draft saved, not published";
 }
 
-/** `#render` derives the screen from the draft and `#view`. Only the editors keep text of their own. */
 export class AuthorScreen {
   busy = false;
   #owner;
@@ -68,18 +71,14 @@ export class AuthorScreen {
   #code;
   #rows;
   #points;
+  #given;
+  #preview;
   /** @type {View} */
   #view = { tab: "statement", side: "preview", check: { kind: "none" }, tests: [] };
-  /** What was drawn last. Drawing it again would lose the focus, and the chosen answers.
-   * @type {{key: string, check?: Check}} */
-  #drawn;
-  #isWorking = false;
+  /** The key under which the browser's history knows the draft. */
+  #keyInHistory;
+  #isCheckingOrPublishing = false;
   #isLoaded = false;
-  #isDiscarded = false;
-  #previewTimer = 0;
-  #previewing = Promise.resolve();
-  /** @type {{request: string, preview: StatementPreview} | undefined} */
-  #rendered;
   /** @type {Comparison | undefined} */
   #comparison;
   #notice = new Notice();
@@ -97,12 +96,15 @@ export class AuthorScreen {
   });
   #hiddenField = el("label", { id: "hidden-tests" }, "Hidden tests", this.#hiddenTests);
   #toSolution = button({ id: "use-as-solution" }, () => this.#code.useAsSolution(), "Use as the solution");
-  #isGiven = el("input", { type: "checkbox" });
-  #givenField = el("label", { id: "give-file" }, this.#isGiven, "Give this file to students");
   #sideTabs = el("nav", { class: "parts", "aria-label": "Preview and check" });
-  #preview = drawPane("statement-preview", "Preview");
-  #report = drawPane("check-report", "Result");
-  #outdated = el("p", { class: "remark" }, "You have changed the exercise since this check.");
+  #report = new CheckPane({
+    answer: (answers) => this.#runAlone(() => this.#applyAnswers(answers)),
+    overwrite: (revision) => this.#runAlone(() => this.#publish(revision)),
+    // The errors of these three go to the notice, so that the pane keeps showing the conflict.
+    compare: () => this.#compare().catch(this.#showError),
+    download: () => this.#download().catch(this.#showError),
+    discard: () => this.#discard().catch(this.#showError),
+  });
 
   /**
    * @param {import("./owner.js").Owner} owner
@@ -116,18 +118,32 @@ export class AuthorScreen {
     this.#rows = new TestRows(draft);
     this.#points = new FolderPoints(draft);
     this.#publisher = new FolderPublisher(owner.gateway, draft);
-    this.#drawn = { key: draft.key };
+    this.#preview = new PreviewPane(owner.gateway, draft);
+    this.#given = new GivenFiles(
+      draft,
+      () => this.#code.active,
+      () => this.#writeSettings().catch(this.#showError),
+    );
+    this.#keyInHistory = draft.key;
+    this.parts = this.#drawLayout();
+    this.#connectFields();
+    if (draft.converted.length) this.#notice.show(describeConverted(draft.converted));
+    const error = errors.join("\n");
+    this.#update(error ? { side: "report", check: { kind: "failed", error: new Error(error) } } : {});
+  }
+
+  #drawLayout() {
     const toolbar = el(
       "div",
       { id: "toolbar", class: "author" },
-      owner.drawBackButton(),
+      this.#owner.drawBackButton(),
       el("label", {}, "Title", this.#title),
       this.#state,
       el("span", { class: "gap" }),
       menu("Files", () => this.#listFileActions()),
       this.#trial,
-      button({}, () => this.#work(() => this.#check()), icon("test"), "Check"),
-      button({ class: "primary" }, () => this.#work(() => this.#publish()), icon("submit"), "Publish"),
+      button({}, () => this.#runAlone(() => this.#check()), icon("test"), "Check"),
+      button({ class: "primary" }, () => this.#runAlone(() => this.#publish()), icon("submit"), "Publish"),
     );
     for (const tab of /** @type {Tab[]} */ (Object.keys(TABS)))
       this.#tabs.append(button({ name: tab }, () => this.#select(tab), TABS[tab][0]));
@@ -139,20 +155,16 @@ export class AuthorScreen {
       this.#hint,
       this.#toSolution,
       this.#hiddenField,
-      this.#givenField,
+      this.#given.element,
     );
     const editors = [this.#markdown, this.#rows.element, this.#points.element, this.#code.element];
     const panes = el(
       "div",
       { id: "author" },
       el("div", { id: "author-edit" }, this.#tabs, hint, ...editors),
-      el("div", { id: "author-side" }, this.#sideTabs, this.#preview, this.#report),
+      el("div", { id: "author-side" }, this.#sideTabs, this.#preview.element, this.#report.element),
     );
-    this.parts = [toolbar, this.#notice.element, panes];
-    this.#connectFields();
-    if (draft.converted.length) this.#notice.show(describeConverted(draft.converted));
-    const error = errors.join("\n");
-    this.#update(error ? { side: "report", check: { kind: "failed", error: new Error(error) } } : {});
+    return [toolbar, this.#notice.element, panes];
   }
 
   get title() {
@@ -163,11 +175,12 @@ export class AuthorScreen {
   async load() {
     if (!this.#isLoaded) {
       this.#isLoaded = true;
-      await this.#settle().catch(this.#showError);
+      await this.#collectEdits().catch(this.#showError);
       this.#render();
     }
+    // The teacher may have answered doubts in the gradebook, which then opens this screen to apply them.
     const answers = this.#owner.answers.get(this.#draft.state.origin?.id ?? "")?.splice(0);
-    if (answers?.length) this.#work(() => this.#answer(answers));
+    if (answers?.length) this.#runAlone(() => this.#applyAnswers(answers));
   }
 
   focus() {
@@ -176,26 +189,20 @@ export class AuthorScreen {
 
   #connectFields() {
     const draft = this.#draft;
-    const schedulePreview = () => {
-      clearTimeout(this.#previewTimer);
-      const preview = () =>
-        this.#drawPreview().catch((error) => this.#preview.prepend(...drawRemarks([formatError(error)])));
-      this.#previewTimer = setTimeout(preview, PREVIEW_DELAY_MS);
-    };
     draft.addEventListener("change", () => this.#render());
     this.#code.element.addEventListener("file", () => this.#renderGiven());
-    this.#isGiven.addEventListener("change", () => this.#give([this.#code.active], this.#isGiven.checked));
     this.#title.addEventListener("input", () => {
       draft.setTitle(this.#title.value.trim());
-      schedulePreview();
+      this.#preview.schedule();
     });
-    // A statement that is not UTF-8 stays as it is.
+    // A README.md that is not UTF-8 is no file of this tab. Typing here would replace it.
     this.#markdown.disabled = !draft.list("statement").length && Boolean(draft.find("README.md"));
     this.#markdown.addEventListener("input", () => {
       draft.markdown = this.#markdown.value;
-      schedulePreview();
+      this.#preview.schedule();
       this.#update({ side: "preview" });
     });
+    // Rows have checkboxes for `hidden`. This field has the other names, with commas outside of parentheses.
     this.#hiddenTests.addEventListener("input", () => {
       const rows = listRows(draft);
       const ofRows = draft.listNames("hidden").filter((name) => rows.includes(name));
@@ -242,75 +249,22 @@ export class AuthorScreen {
     this.#renderGiven();
 
     markTab(this.#sideTabs, side);
-    this.#preview.hidden = side !== "preview";
-    this.#report.hidden = side !== "report";
-    this.#outdated.hidden = check.kind !== "passed" || check.edits === draft.edits;
-    if (check !== this.#drawn.check) this.#report.replaceChildren(this.#outdated, ...this.#drawCheck(check));
+    this.#preview.element.hidden = side !== "preview";
+    this.#report.element.hidden = side !== "report";
+    this.#report.render(check, draft.edits);
     // A reload must open this draft, also after it has got another key.
-    if (draft.key !== this.#drawn.key && history.state?.edit === this.#drawn.key)
+    if (draft.key !== this.#keyInHistory && history.state?.edit === this.#keyInHistory)
       history.replaceState({ ...history.state, edit: draft.key }, "");
-    this.#drawn = { key: draft.key, check };
+    this.#keyInHistory = draft.key;
   }
 
-  /** A pattern of `show` matches a path, a folder above it, or a name. Only YAML can change such a pattern. */
   #renderGiven() {
-    const path = this.#code.active;
-    const parts = path.split("/");
-    const names = [...parts.map((_, at) => parts.slice(0, at + 1).join("/")), baseName(path)];
-    const patterns = this.#draft
-      .listNames("show")
-      .filter((each) => names.some((name) => matches(each, name)));
-    const isOffered = this.#view.tab === "other" || (this.#view.tab === "starter" && patterns.length > 0);
-    this.#givenField.hidden = !isOffered || ["", this.#draft.state.settingsFile].includes(path);
-    this.#isGiven.checked = patterns.length > 0;
-    this.#isGiven.disabled = patterns.some((each) => each !== escapePattern(path));
-    this.#givenField.title = this.#isGiven.disabled ? `assignment.yml has show: ${patterns.join(", ")}` : "";
+    this.#given.render(this.#code.active, this.#view.tab);
   }
 
-  /** @type {(paths: string[], isGiven: boolean) => void} */
-  #give(paths, isGiven) {
-    const patterns = paths.map(escapePattern);
-    const others = this.#draft.listNames("show").filter((each) => !patterns.includes(each));
-    setNames(this.#draft, "show", isGiven ? [...others, ...patterns] : others);
-    this.#writeSettings().catch(this.#showError);
-  }
-
-  /** @param {Check} check */
-  #drawCheck(check) {
-    if (check.kind === "passed") return drawReport(check.result);
-    if (check.kind === "running")
-      return [drawState("Checking", "Your solution runs with all tests.", "busy")];
-    const text = "Check runs your solution. It shows the expected outputs, and what students get.";
-    return [
-      check.kind === "failed" ? this.#drawRefusal(check.error) : drawState("Not checked yet", text, ""),
-    ];
-  }
-
-  /** @param {unknown} error */
-  #drawRefusal(error) {
-    /** @type {(title: string, ...content: HTMLElement[]) => HTMLElement} */
-    const draw = (title, ...content) =>
-      el("div", { id: "refusal" }, el("h2", { class: "bad" }, title), ...content);
-    if (error instanceof GatewayError && error.doubts.length) {
-      const { fields, read } = askDoubts(error.doubts);
-      const apply = () => this.#work(() => this.#answer(read()));
-      const action = button({ class: "primary" }, apply, "Apply and check again");
-      return draw(`Decide ${count(error.doubts.length, "doubt")} before you publish`, ...fields, action);
-    }
-    const text = el("pre", {}, formatError(error));
-    if (!(error instanceof Conflict)) return draw("Not ready to publish", text);
-    /** These leave the conflict as it is.
-     * @type {(label: string, action: () => Promise<unknown>) => HTMLElement} */
-    const drawStep = (label, action) => button({}, () => action().catch(this.#showError), label);
-    const actions = el(
-      "p",
-      { class: "choices" },
-      drawStep("Compare", () => this.#compare()),
-      drawStep("Download mine", () => this.#download()),
-      drawStep("Discard mine…", () => this.#discard()),
-      button({}, () => this.#work(() => this.#publish(error.revision)), "Publish mine anyway…"),
-    );
-    return draw("Somebody else has changed this exercise", text, actions);
+  /** The teacher may have gone to another screen while a request was running. */
+  get #isOnScreen() {
+    return this.#report.element.isConnected;
   }
 
   /** @param {unknown} error */
@@ -319,12 +273,10 @@ export class AuthorScreen {
   /** @type {(check: Check, announcement?: string) => void} */
   #showCheck(check, announcement) {
     this.#update({ check, side: "report" });
-    if (check.kind !== "running") this.#report.scrollIntoView({ block: "nearest" });
-    const refusal = [...this.#report.querySelectorAll("#refusal > :is(h2, pre)")];
-    announce(this.#report, announcement ?? refusal.map(({ textContent }) => textContent).join(". "));
+    this.#report.reveal(announcement);
   }
 
-  /** The fields and the text of assignment.yml must agree before the teacher goes from one to the other.
+  /** Open a tab. If the settings are invalid, only the tab with their text opens, where they can be repaired.
    * @param {Tab} tab */
   async #select(tab) {
     this.#code.leave();
@@ -352,43 +304,14 @@ export class AuthorScreen {
     this.#renderGiven();
   }
 
-  /** Each request takes one of the gateway's few readers, so they are sent one at a time. */
-  #drawPreview() {
-    clearTimeout(this.#previewTimer);
-    this.#previewing = this.#previewing.catch(() => {}).then(() => this.#fetchPreview());
-    return this.#previewing;
-  }
-
-  async #fetchPreview() {
-    const draft = this.#draft;
-    const body = { markdown: draft.markdown, paths: draft.state.files.map(({ name }) => name) };
-    const request = JSON.stringify(body);
-    if (request !== this.#rendered?.request) {
-      const preview = await this.#owner.gateway.call("POST", "v1/authoring/statements", body);
-      this.#rendered = { request, preview };
-    }
-    const { html, warnings } = this.#rendered.preview;
-    if (body.markdown !== draft.markdown || this.#isDiscarded) return;
-    const heading = new DOMParser().parseFromString(html, "text/html").querySelector("h1");
-    draft.followHeading(heading?.textContent.trim() ?? "");
-    /** @param {string} path */
-    const load = async (path) => new Blob([bytesOf(draft.find(path) ?? { name: path, text: "" })]);
-    const statement = drawStatement(
-      html,
-      draft.title || draft.state.folderName,
-      load,
-      draft.state.values.language,
-    );
-    this.#preview.replaceChildren(...drawRemarks(warnings), statement);
-  }
-
-  /** Bring all edits into the folder. The preview compares the heading with the title, and may set the title. */
-  async #settle() {
+  /** Bring all edits into the folder. The preview may change the title, which is a setting, hence the second write. */
+  async #collectEdits() {
     await this.#writeSettings();
-    await this.#drawPreview();
+    await this.#preview.refresh();
     await this.#writeSettings();
   }
 
+  /** Bring the fields into the text of assignment.yml, and show that text if it is open. */
   async #writeSettings() {
     this.#code.leave();
     const before = this.#draft.find(this.#draft.state.settingsFile)?.text;
@@ -397,18 +320,19 @@ export class AuthorScreen {
     if (isChanged && this.#view.tab === "other") this.#fillEditor();
   }
 
-  /** Do one task at a time, and show why it has failed.
+  /** Run a check or a publication, unless one is running. A failure becomes the result of the check.
    * @param {() => Promise<unknown>} task */
-  async #work(task) {
-    if (this.#isWorking) return;
-    this.#isWorking = true;
+  async #runAlone(task) {
+    if (this.#isCheckingOrPublishing) return;
+    this.#isCheckingOrPublishing = true;
     this.#notice.clear();
     await task().catch((error) => this.#showCheck({ kind: "failed", error }));
-    this.#isWorking = false;
+    this.#isCheckingOrPublishing = false;
   }
 
-  /** @param {Answer[]} answers */
-  async #answer(answers) {
+  /** Write answers to doubts into assignment.yml, and check again.
+   * @param {Answer[]} answers */
+  async #applyAnswers(answers) {
     this.#code.leave();
     if (answers.length) await this.#draft.answer(answers);
     await this.#draft.settle();
@@ -417,29 +341,33 @@ export class AuthorScreen {
   }
 
   /**
-   * @param {string} [replaced] the revision of another's version that the teacher wants to replace
+   * @param {string} [overwrittenRevision] the revision of somebody else's version that the teacher wants to overwrite
    * @param {import("./part-questions.js").PartNames} [answers] about marked parts
    */
-  async #check(replaced, answers) {
+  async #check(overwrittenRevision, answers) {
     const draft = this.#draft;
     const emptyCall = findEmptyCall(draft);
     if (emptyCall)
       throw new Error(`the row “${emptyCall}” under Inputs and calls is empty: fill or remove it`);
     this.#showCheck({ kind: "running" }, "Checking.");
-    await this.#settle();
-    const [edits, origin] = [draft.edits, draft.state.origin];
-    const result = await this.#publisher.check(replaced, omitIfEmpty({ ...draft.partNames, ...answers }));
+    await this.#collectEdits();
+    const [editCount, origin] = [draft.edits, draft.state.origin];
+    const result = await this.#publisher.check(
+      overwrittenRevision,
+      omitIfEmpty({ ...draft.partNames, ...answers }),
+    );
     const { report } = result;
     this.#offerWithheld(report);
     if (origin && !draft.state.origin)
       this.#notice.show(`${origin.name} was deleted. Publish makes a new exercise.`);
     this.#update({ tests: report.tests });
     const summary = `Ready to publish: ${summarizeReport(report)}. ${mentionWarnings(report)}`;
-    this.#showCheck({ kind: "passed", result, edits }, summary);
+    this.#showCheck({ kind: "passed", result, editCount }, summary);
     this.#adoptRoles(report.roles);
   }
 
-  /** Students do not get a class of the starter code that neither the solution nor the other starter code has.
+  /** Offer to give students the starter files that the check has withheld.
+   * The check withholds a class that is neither in the solution nor used by the other starter code.
    * @param {CheckReport} report */
   #offerWithheld({ files }) {
     const given = new Set(files.map(({ name }) => baseName(name)));
@@ -450,10 +378,10 @@ export class AuthorScreen {
       .filter((path) => !given.has(baseName(path)));
     const text = `Students do not get ${listNames(paths.map(baseName))} of the starter code.`;
     if (paths.length)
-      this.#notice.show(text, { action: ["Give to students", () => this.#give(paths, true)] });
+      this.#notice.show(text, { action: ["Give to students", () => this.#given.set(paths, true)] });
   }
 
-  /** A folder that was no assignment at first gets its roles now.
+  /** Sort the files into the tabs by the roles that a check has found. A folder that was incomplete had none before.
    * @param {CheckReport["roles"]} roles */
   #adoptRoles(roles) {
     const { tab } = this.#view;
@@ -467,28 +395,30 @@ export class AuthorScreen {
   }
 
   /** Return the result of the last check, if the folder has not changed since. */
-  get #checked() {
+  get #currentCheck() {
     const { check } = this.#view;
-    return check.kind === "passed" && check.edits === this.#draft.edits ? check.result : null;
+    return check.kind === "passed" && check.editCount === this.#draft.edits ? check.result : null;
   }
 
-  /** @param {string} [replaced] as for `#check`. It holds only for this click, so Cancel leaves the guard on */
-  async #publish(replaced) {
+  /** @param {string} [overwrittenRevision] as for `#check`. It is not stored, so after Cancel the conflict is reported again */
+  async #publish(overwrittenRevision) {
     const draft = this.#draft;
     this.#code.leave();
     // Students may have worked since the check of a new version, and its preview has their grades.
-    if (draft.state.origin || !this.#checked) await this.#check(replaced);
-    const parts = await this.#settleParts(replaced);
-    const checked = this.#checked;
-    if (!parts || !checked || !this.#report.isConnected) return;
+    if (draft.state.origin || !this.#currentCheck) await this.#check(overwrittenRevision);
+    const parts = await this.#decideMarkedParts(overwrittenRevision);
+    const checked = this.#currentCheck;
+    if (!parts || !checked || !this.#isOnScreen) return;
     this.#update({ side: "report" });
     /** A conflict closes the dialog, which would cover its buttons.
      * @param {{name: string}} fields */
     const send = (fields) =>
-      this.#publisher.publish({ ...fields, parts: omitIfEmpty(parts) }, replaced).catch((error) => {
-        if (error instanceof Conflict) return error;
-        throw error;
-      });
+      this.#publisher
+        .publish({ ...fields, parts: omitIfEmpty(parts) }, overwrittenRevision)
+        .catch((error) => {
+          if (error instanceof Conflict) return error;
+          throw error;
+        });
     const published = await (draft.state.origin
       ? publishNextVersion(this.#owner, checked, send)
       : publishFirstVersion(this.#owner, checked, send, String(draft.state.values.name ?? "")));
@@ -497,19 +427,20 @@ export class AuthorScreen {
     const { exercise, revision } = published;
     await draft.finish({ id: exercise.id, name: exercise.name, revision });
     if (this.#view.tab === "points") this.#fillEditor(); // its rows remember the published names of the parts
-    if (this.#report.isConnected) this.#owner.show(draft, this);
+    if (this.#isOnScreen) this.#owner.show(draft, this);
     showLinks(this.#owner, exercise, `${exercise.title} is published`);
   }
 
-  /** Return the `parts` of a publication; null if the teacher cancels. Only a dialog confirms a removal.
-   * @param {string} [replaced] */
-  async #settleParts(replaced) {
+  /** Return what becomes of each marked part, as the `parts` of a publication; null if the teacher cancels.
+   * A part that was renamed in its field needs no question. A removal is always confirmed in a dialog.
+   * @param {string} [overwrittenRevision] */
+  async #decideMarkedParts(overwrittenRevision) {
     const renamed = Object.entries(this.#draft.partNames).filter(([, name]) => name !== null);
     const unsettled =
-      this.#checked?.exercise.changed_parts?.filter(({ new_name }) => new_name === null) ?? [];
-    const isAsked = unsettled.length > 0 && this.#report.isConnected;
+      this.#currentCheck?.exercise.changed_parts?.filter(({ new_name }) => new_name === null) ?? [];
+    const isAsked = unsettled.length > 0 && this.#isOnScreen;
     const answers = isAsked ? await askAboutParts(this.#owner.page.root, unsettled) : {};
-    if (answers && isAsked) await this.#check(replaced, answers); // the preview depends on the answers
+    if (answers && isAsked) await this.#check(overwrittenRevision, answers); // the preview depends on the answers
     return answers && { ...Object.fromEntries(renamed), ...answers };
   }
 
@@ -549,10 +480,10 @@ export class AuthorScreen {
       const files = [...(input.files ?? [])];
       await this.#draft.add(files, this.#owner.limits.bytes_max);
       this.#fillEditor();
-      await this.#drawPreview();
+      await this.#preview.refresh();
       const names = files.map(({ name }) => name);
       const text = `Added to the other files: ${names.join(", ")}. ${describeConverted(this.#draft.converted)}`;
-      this.#notice.show(text, { action: ["Give to students", () => this.#give(names, true)] });
+      this.#notice.show(text, { action: ["Give to students", () => this.#given.set(names, true)] });
     };
     input.addEventListener("change", () => add().catch(this.#showError));
     input.click();
@@ -571,9 +502,9 @@ export class AuthorScreen {
     const text = "What you have not published or downloaded will be lost.";
     if (this.#draft.isUnfinished && !(await confirm(root, "Discard the changes?", text, "Discard"))) return;
     this.#code.leave();
-    this.#isDiscarded = true; // a late preview would set the title, and so save the draft again
+    this.#preview.isSuspended = true;
     await this.#owner.discard(this.#draft, opensOther).catch((error) => {
-      this.#isDiscarded = false;
+      this.#preview.isSuspended = false;
       this.#draft.changed(); // its last edits may not be saved
       throw error;
     });

@@ -20,7 +20,8 @@ def report_timeout(world, name):
 
 @pytest.mark.parametrize(("name", "location"), [("shown", "Main.java:3"), ("secret", "")])
 def test_a_timeout_ends_only_the_waits_that_ask_for_it(name, location):
-    world = ExerciseWorld()
+    """A hidden test's timeout is shown only once the hidden tests are revealed."""
+    world = ExerciseWorld(reveal="2000-01-01T00:00:00Z")
     assert "timeout" not in world.submit(world.first)[1]
     early = world.send("GET", f"{ATTEMPT}?wait=30&until_timeout=1", world.first)
     patient = world.send("GET", f"{ATTEMPT}?wait=30", world.first)

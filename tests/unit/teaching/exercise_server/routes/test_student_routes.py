@@ -8,7 +8,7 @@ import pytest
 
 from cluster.config import GatewaySettings
 from cluster.gateway.problems import HttpProblem
-from cluster.teaching.exercise_server.routes import student_routes
+from cluster.teaching.exercise_server.service import attempt_waits
 from cluster.teaching.exercise_server.service.credentials import Credential
 from cluster.teaching.exercise_server.service.students import DOWNLOADS, PROGRAMS, READS
 from tests.support.teaching.exercise_world import (
@@ -50,9 +50,9 @@ def test_a_request_that_waits_gets_the_result():
 
 
 def test_many_waiting_requests_poll_rarely_and_still_get_the_result_at_once(monkeypatch):
-    read = Mock(wraps=student_routes.attempts.read_all)
-    monkeypatch.setattr(student_routes.attempts, "read_all", read)
-    monkeypatch.setattr(student_routes, "POLLS_PER_S", 0.1)
+    read = Mock(wraps=attempt_waits.attempts.read_all)
+    monkeypatch.setattr(attempt_waits.attempts, "read_all", read)
+    monkeypatch.setattr(attempt_waits, "POLLS_PER_S", 0.1)
     world = ExerciseWorld()
     sent = world.send("POST", f"{ATTEMPTS}?wait=30", world.first, FILES)
     world.gateway.clock.pump([1] * 11)
