@@ -122,14 +122,9 @@ class Restarted(RestartedEvent, frozen=True, tag="restarted"):
 
 
 class Frame(ScreenFrame, frozen=True, tag="frame"):
-    """The program's windows have changed.
-
-    Attributes:
-        key_locations: always true: key events may have `location`.
-    """
+    """The program's windows have changed."""
 
     job: str
-    key_locations: bool = True
 
 
 class Result(msgspec.Struct, frozen=True, tag="result"):

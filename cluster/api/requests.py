@@ -17,6 +17,7 @@ import msgspec
 from msgspec import UNSET, UnsetType
 from msgspec.structs import asdict, replace
 
+from cluster.api.removed_fields import REMOVED_FIELDS
 from cluster.api.schemas import COPIES_MAX, SOURCE_ENDING, DataAsked, RunRequest, TestInput, Uploaded
 from cluster.errors import JobError
 from cluster.text_files import NotText, text_of
@@ -65,11 +66,22 @@ def encode_fields(given: msgspec.Struct | Mapping[str, Any]) -> dict[str, Any]:
             fields["files"] = files
     fields = {name: _encode_value(name, value) for name, value in fields.items()}
     if isinstance(tests := fields.get("unit_tests"), dict):
-        protected = tests.get("protected", "files" in tests and fields.get("trace", False) is False)
-        # A client can't recognise a gateway of 0.10.0, which protects only on request, and less by default.
-        if protected is not False:
-            tests |= {"protected": protected, "strict": True}
+        _state_protection(tests, is_traced=fields.get("trace", False) is not False)
     return fields
+
+
+def _state_protection(tests: dict[str, Any], *, is_traced: bool) -> None:
+    """State the protection of unit tests so that no gateway gives less.
+
+    Today's gateway drops the marker `strict` (`cluster.migrations.requests`), but clients must still send it.
+    Without it, a gateway of 0.11.0 refuses the jobs of `grade`. One of 0.10.0 protects less, and its
+    responses don't show its release. The marker is also part of the cache keys in results folders.
+    """
+    if "strict" in tests and (tests["strict"] is not True or tests.get("protected", False) is False):
+        raise JobError(REMOVED_FIELDS["strict"])
+    protected = tests.get("protected", "files" in tests and not is_traced)
+    if protected is not False:
+        tests |= {"protected": protected, "strict": True}
 
 
 def list_given(section: msgspec.Struct) -> dict[str, Any]:

@@ -11,6 +11,7 @@ from difflib import get_close_matches
 
 import msgspec
 
+from cluster.api.removed_fields import REMOVED_FIELDS
 from cluster.api.schemas import (
     FILE_NAME,
     FILE_NAME_CHARACTERS_MAX,
@@ -104,7 +105,8 @@ _ALIASES = {
     **dict.fromkeys(("library", "libs", "lib", "jars", "dependencies"), "libraries"),
     **dict.fromkeys(("cases", "testcases"), "tests"),
     **dict.fromkeys(("junit", "unittest", "unittests", "testfiles", "testclasses"), "unit_tests"),
-    **{name: f"unit_tests.{name}" for name in ("protected", "strict", "trusted")},
+    **{name: f"unit_tests.{name}" for name in ("protected", "trusted")},
+    "strict": "unit_tests.protected",
     "onforbidden": "unit_tests.on_forbidden",
     **dict.fromkeys(("comparison", "tolerance"), "compare"),
     **dict.fromkeys(("validator", "judge"), "checker"),
@@ -128,6 +130,8 @@ _MISPLACED_FIELDS = {
     **dict.fromkeys(("callback", "callbackmethod"), "only `/v1/jobs` tells the end of a job"),
 }
 """Fields of other requests, named as above."""
+
+_REMOVED_PLACES = frozenset({"$.unit_tests.strict", "$.uses.optional"})
 
 _MORE_TESTS = ": send the others in a request of their own"
 
@@ -184,6 +188,8 @@ def explain_validation_error(
             'must be the file\'s text, or {"base64": "…"} for one that is no text',
         )
     if unknown := _UNKNOWN.fullmatch(message):
+        if (place := f"{path}.{unknown[1]}") in _REMOVED_PLACES:
+            return place, REMOVED_FIELDS[unknown[1]]
         return path, _unknown_field(path, unknown[1], schema)
     if words := _ENUM_VALUES.get(path):
         return path, "must be " + " or ".join(f'"{word}"' for word in words)

@@ -17,6 +17,7 @@ from cluster.api import returned_files
 from cluster.api.comparisons import FLAGS_MAX, STANDARDS
 from cluster.api.doubts import Doubt
 from cluster.api.jars import JARS_MAX
+from cluster.api.removed_fields import RefusesRemovedFields
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import (
@@ -376,7 +377,7 @@ FileNames = Annotated[
 ]
 
 
-class UnitTestsAsked(Asked, frozen=True):
+class UnitTestsAsked(Asked, frozen=True, metaclass=RefusesRemovedFields):
     """JUnit tests for the program.
 
     Attributes:
@@ -398,7 +399,6 @@ class UnitTestsAsked(Asked, frozen=True):
             With `stub`, the use is replaced by a stub, which fails the tests that reach it.
         variants: run the tests with each of these, and return only verdicts; needs `files`. If the result
             lacks `variants`, the tests ran once, with `files` alone.
-        strict: `true` means the same as `protected: true`; `false` has no effect.
         live_results: the job's events include `tests`, with the results of each class once it has finished.
         secret_files: the data of `files` that only the tests may open; by default those that protected tests
             read themselves, and pass to no other code. Without protection, the result only reports them.
@@ -415,19 +415,17 @@ class UnitTestsAsked(Asked, frozen=True):
     limits_per_invocation: bool = False
     on_forbidden: OnForbidden = "refuse"
     variants: VariantsAsked | UnsetType = UNSET
-    strict: bool = False
     live_results: bool = False
     secret_files: FileNames | UnsetType = UNSET
 
 
-class UsesAsked(Asked, frozen=True):
+class UsesAsked(Asked, frozen=True, metaclass=RefusesRemovedFields):
     """The APIs whose uses the result lists, as code rules need them.
 
     Attributes:
         apis: qualified names of packages, classes, methods and fields, such as `java.util.List.sort`.
         provided: sources in `files` that are not searched, because the program's author did not write them.
         check_names: also report the names that do not exist, or that miss uses.
-        optional: has no effect.
     """
 
     apis: Annotated[
@@ -435,7 +433,6 @@ class UsesAsked(Asked, frozen=True):
     ]
     provided: FileNames = ()
     check_names: bool = False
-    optional: bool = False
 
 
 class LineAsked(Asked, frozen=True):
@@ -1075,7 +1072,6 @@ class Runtimes(msgspec.Struct, frozen=True):
         limits_max: the maximum limits that a request may ask for.
         default_java: feature release of the default JDK; null if each node has its own.
         share_jvm: whether the tests of a program may share a JVM.
-        forbidden_stubs, uses, live_results, trace: always true.
         display: whether a request may have `display`.
         preparations: what programs of this gateway wait for now, as text for people, such as
             `Java 25 is being prepared for its first use`.
@@ -1088,10 +1084,6 @@ class Runtimes(msgspec.Struct, frozen=True):
     default_java: int | None = None
     libraries: tuple[LibraryInfo, ...] = ()
     share_jvm: bool = False
-    forbidden_stubs: bool = False
-    uses: bool = False
-    live_results: bool = False
-    trace: bool = False
     display: bool = False
     preparations: tuple[str, ...] = ()
 

@@ -58,8 +58,10 @@ def _describe(definition: dict[str, Any], section: type[msgspec.Struct]) -> None
     definition.pop("title", None)
     definition["additionalProperties"] = False  # also where a node only warns
     descriptions = read_attributes(inspect.getdoc(section) or "") or read_docstrings(section)
+    keys = definition["properties"]
+    definition["properties"] = {field.encode_name: keys[field.encode_name] for field in fields_of(section)}
     for field in fields_of(section):
-        key = definition["properties"][field.encode_name]
+        key = keys[field.encode_name]
         description = to_line(descriptions.get(field.name, ""))
         if "Default: " in description or isinstance(key.get("default"), dict):
             key.pop("default", None)  # editors would offer the placeholder as a value

@@ -17,8 +17,16 @@ from cluster.config.yaml import one_line
 BRIEF_MAX = 80
 """Characters of a value or key that a problem repeats."""
 
-fields_of = cache(msgspec.structs.fields)
-"""The fields of a section, whose types msgspec evaluates at each call."""
+NOT_A_KEY = msgspec.Meta(title="not a key")
+"""Annotates a field that only the program sets. Schemas and messages leave it out."""
+
+
+@cache
+def fields_of(section: type[msgspec.Struct]) -> list[msgspec.structs.FieldInfo]:
+    """Return the fields that a file may set. msgspec would evaluate their types at each call."""
+    fields = msgspec.structs.fields(section)
+    return [field for field in fields if NOT_A_KEY not in getattr(field.type, "__metadata__", ())]
+
 
 Place = tuple[str | int, ...]
 """Keys of mappings and indexes of lists, from the top of the document to a value."""

@@ -14,13 +14,11 @@ class UseSearch(msgspec.Struct, frozen=True, omit_defaults=True):
         apis: qualified names of packages, classes, methods and fields, sorted.
         provided: names of the program's sources that its author did not write, sorted.
         check_names: the report has remarks on `apis`.
-        optional: has no effect, but is part of the digests that stored idempotency keys have.
     """
 
     apis: tuple[str, ...]
     provided: tuple[str, ...] = ()
     check_names: bool = False
-    optional: bool = False
 
 
 class ApiUse(msgspec.Struct, frozen=True):

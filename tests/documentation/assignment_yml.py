@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator
 import msgspec
 from msgspec import inspect as types
 
+from cluster.config.schema_errors import fields_of
 from cluster.teaching.scoring.model.settings import Settings
 from tests.documentation.markdown import GENERATED, read_attributes, to_cell
 
@@ -95,7 +96,7 @@ matches no file is an error, except in `leave_out`. See
         "See [Tests by output](output-tests.md).",
     ),
     "Protection": (
-        ("unprotected", "protected", "strict", "on_forbidden", "trusted", "writable_files"),
+        ("unprotected", "protected", "on_forbidden", "trusted", "writable_files"),
         "See [protected tests](protected-tests.md#allow-what-a-task-needs).",
     ),
     "Doubts": (("confirmed",), "See [doubts](assignments.md#doubts)."),
@@ -131,7 +132,8 @@ def assignment_page() -> str:
     """Return the page: a table for each topic, followed by one for each key that has keys of its own."""
     settings = types.type_info(Settings)
     assert isinstance(settings, types.StructType)
-    fields = {field.name: field for field in settings.fields}
+    keys = {field.name for field in fields_of(Settings)}
+    fields = {field.name: field for field in settings.fields if field.name in keys}
     listed = [key for keys, _text in TOPICS.values() for key in keys]
     assert sorted(listed) == sorted(fields), "list each key of Settings once in TOPICS"
     parts = [GENERATED, "# `assignment.yml`\n", _INTRODUCTION]

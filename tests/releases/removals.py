@@ -1,4 +1,4 @@
-"""Reads the removals that the changelog announces. .github/CONTRIBUTING.md, "Remove a name", has the format."""
+"""Reads the removals that the changelog lists. The format is in the contributors' guide, "Remove a name"."""
 
 import re
 from typing import NamedTuple

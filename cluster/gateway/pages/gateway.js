@@ -25,7 +25,6 @@ export class Gateway extends EventTarget {
   runsTests = true;
   /** Whether programs get jars that are not among the project's files. */
   addsJars = false;
-  #offersDisplay = false;
   #key;
   #unsaved = "";
 
@@ -79,12 +78,6 @@ export class Gateway extends EventTarget {
       this.#unsaved = "";
     }
     this.dispatchEvent(new Event("token"));
-  }
-
-  /** Return whether a request may have `display`. Only a yes is remembered: the cluster may be starting. */
-  async offersDisplay() {
-    this.#offersDisplay ||= Boolean((await this.json("v1/runtimes").catch(() => null))?.display);
-    return this.#offersDisplay;
   }
 
   /** While `isWaiting`, pass on a sentence about the JDK that programs wait for; an empty one ends it.

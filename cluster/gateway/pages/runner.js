@@ -307,7 +307,7 @@ export class Runner extends EventTarget {
   }
 
   /** @type {(connection: Connection, action: Action, choice: TraceChoice) => Promise<RunEnd>} */
-  async #submit(connection, action, choice) {
+  #submit(connection, action, choice) {
     const { project } = this.#workspace;
     if (action === "test") return connection.post(testRequest(project));
     const request = {
@@ -315,8 +315,7 @@ export class Runner extends EventTarget {
       ...this.#limits.fieldFor(project),
       ...(this.#offersTraces && this.#replay.seedField(project)),
     };
-    const hasDisplay =
-      !choice.test && mayNeedDisplay(project, this.#gateway) && (await this.#gateway.offersDisplay());
+    const hasDisplay = !choice.test && mayNeedDisplay(project, this.#gateway);
     if (action === "trace") return connection.post({ ...request, ...(hasDisplay && { display: "console" }) });
     if (hasDisplay && !connection.stopped) this.#windows = this.#prepareWindows(connection);
     return connection.run({ ...request, ...(hasDisplay && { display: "windows" }) });

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from cluster.api.protection import GROUPS, NEEDS_PROTECTION, is_covered
 from cluster.api.schema_errors import quoted
-from cluster.api.schemas import API_NAME, CLASS_NAME, BatchedJob, UnitTestsAsked
+from cluster.api.schemas import API_NAME, CLASS_NAME, UnitTestsAsked
 from cluster.gateway.problems import invalid
 from cluster.source.declarations import find_identifiers, list_classes
 from cluster.source.plain_classes import list_plain_classes
@@ -19,7 +19,6 @@ from cluster.wire.jobs import UnitTests
 
 _API_NAME = re.compile(API_NAME)
 _CLASS_NAME = re.compile(CLASS_NAME)
-_GRADING_KEY = re.compile("grade-[0-9a-f]{64}")
 _GROUP_LENGTH_MAX = 2 * max(map(len, GROUPS))
 _SEPARATE_TESTS = "the tests can't be told from the submission: move them from `files` to `unit_tests.files`"
 
@@ -32,7 +31,7 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
     """
     protected = requested.protected
     if isinstance(protected, UnsetType):
-        protected = requested.strict or (requested.files is not UNSET and not is_traced)
+        protected = requested.files is not UNSET and not is_traced
     submitted = requested.submitted_classes
     if requested.files is UNSET and protected is not False:
         raise invalid("$.unit_tests.protected", _SEPARATE_TESTS)
@@ -40,8 +39,6 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
         raise invalid("$.unit_tests.submitted_classes", _SEPARATE_TESTS)
     if requested.on_forbidden == "stub" and protected is False:
         raise invalid("$.unit_tests.on_forbidden", NEEDS_PROTECTION)
-    if requested.strict and protected is False:
-        raise invalid("$.unit_tests.strict", NEEDS_PROTECTION)
     return UnitTests(
         strict=protected is not False,
         stubs_forbidden=requested.on_forbidden == "stub",
@@ -52,18 +49,6 @@ def parse_protection(requested: UnitTestsAsked, *, is_traced: bool = False) -> U
         if isinstance(submitted, UnsetType)
         else _read_names(submitted, "submitted_classes", _check_class),
     )
-
-
-def check_grading_job(job: BatchedJob) -> None:
-    """Refuse a job of a command that expects less protection: it would count refused tests as failed."""
-    tests = job.unit_tests
-    if isinstance(tests, bool) or tests.files is UNSET or tests.protected is False or tests.strict:
-        return
-    if _GRADING_KEY.fullmatch(job.idempotency_key):
-        text = (
-            "tests are now protected by default, so this command's grades could be wrong: update javacluster"
-        )
-        raise invalid("$.unit_tests", text)
 
 
 def add_default_trust(tests: UnitTests) -> UnitTests:

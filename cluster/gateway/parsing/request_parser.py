@@ -18,7 +18,6 @@ from cluster.gateway.auth.tokens import Caller
 from cluster.gateway.core_bridge import SubmitOptions
 from cluster.gateway.jobs.jobs import JobRequest
 from cluster.gateway.parsing.headers import parse_cache_control
-from cluster.gateway.parsing.protection_request import check_grading_job
 from cluster.gateway.parsing.run_request import decode_json, json_of, program_of, read_request
 from cluster.gateway.problems import BadRequest, invalid
 from cluster.gateway.server.requests import body_of, caller_of, correlation_of, sender_of
@@ -82,7 +81,6 @@ class RequestParser:
     async def read_batched(self, request: Request, body: bytes) -> ParsedRequest:
         """Decode one program of several in a request."""
         asked, program = await self._decode(request, len(body), lambda: decode_json(body, BatchedJob))
-        check_grading_job(asked)
         caller = caller_of(request, self._access)
         return await self._job(request, caller, asked, program, asked.idempotency_key)
 

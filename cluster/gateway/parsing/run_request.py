@@ -40,6 +40,7 @@ from cluster.gateway.parsing.source_request import CONTENT_TYPE, FORMS, decode_t
 from cluster.gateway.parsing.tests_request import JUDGING_FIELDS, UploadTarget, source_bytes, tests_of
 from cluster.gateway.problems import JSON, BadRequest, HttpProblem, invalid
 from cluster.limits import FRAME_MAX, MIB, Limits, written
+from cluster.migrations.requests import MARKER, Fields, upgrade_request
 from cluster.wire.jobs import Program, ReturnFiles, Sharing, Upload
 from cluster.wire.traces import TracedLine, Tracing
 from cluster.wire.uses import UseSearch
@@ -85,7 +86,10 @@ def decode_json(body: bytes, schema: type[RequestT]) -> RequestT:
         HttpProblem: 400 if it is not JSON; 422 if it breaks the schema or the limits of `json_body`.
     """
     try:
-        return parse_json(body, schema, members_max=MEMBERS_MAX)
+        upgraded = None
+        if issubclass(schema, RunRequest) and MARKER in body:
+            upgraded = upgrade_request(parse_json(body, Fields, members_max=MEMBERS_MAX))
+        return parse_json(upgraded or body, schema, members_max=MEMBERS_MAX)
     except msgspec.ValidationError as error:
         raise invalid(
             *explain_validation_error(error, body, schema), classify_validation_error(error)
@@ -168,7 +172,7 @@ def _parse_uses(requested: UsesAsked) -> UseSearch:
     """Return the names sorted, so that their order does not make a retry another request."""
     apis = tuple(sorted(set(requested.apis)))
     provided = tuple(sorted(set(requested.provided)))
-    return UseSearch(apis, provided, requested.check_names, requested.optional)
+    return UseSearch(apis, provided, requested.check_names)
 
 
 def _limits(requested: LimitsAsked, default: Limits, maximum: Limits) -> Limits:

@@ -214,11 +214,7 @@ def _not_together(*names: str) -> dict[str, Any]:
 
 
 _CLUSTER_JUNIT = {"properties": {"junit": {"maxItems": 0}}}
-_UNPROTECTED = {
-    "protected": {"const": False},
-    "on_forbidden": {"const": "refuse"},
-    "strict": {"const": False},
-}
+_UNPROTECTED = {"protected": {"const": False}, "on_forbidden": {"const": "refuse"}}
 _ONLY_DATA = {"propertyNames": {"not": {"pattern": _SOURCE}}}
 
 

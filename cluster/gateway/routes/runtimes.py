@@ -29,10 +29,6 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
             for version, nodes in view.jdks().items()
         ),
         share_jvm=settings.share_jvm,
-        forbidden_stubs=True,
-        uses=True,
-        live_results=True,
-        trace=True,
         display=True,
         limits=LimitsInfo(**msgspec.structs.asdict(default)),
         request=RequestLimits(

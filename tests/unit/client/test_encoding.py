@@ -96,6 +96,7 @@ def test_every_field_of_the_schema_arrives(gateway, url, flat):
         wait(each.submit_all([{**fields, "key": "k"}]))
     expected = json.loads(msgspec.json.encode(request))
     assert expected.keys() == set(JobAsked.__struct_fields__)
+    expected["unit_tests"]["strict"] = True  # the marker for earlier gateways
     assert [body for *_, body in gateway.requests] == [
         expected,
         expected,

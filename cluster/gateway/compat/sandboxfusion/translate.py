@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 import msgspec
 
 from cluster.api.protection import NEEDS_PROTECTION
+from cluster.api.removed_fields import REMOVED_FIELDS
 from cluster.api.returned_files import BYTES_MAX, describe_omission, is_valid_name
 from cluster.api.returned_files import FILES_MAX as FETCHED_FILES_MAX
 from cluster.api.schemas import API_NAME, FILES_MAX, MEMORY_MIN, STDIN_MAX, ApiNames, OnForbidden
@@ -102,7 +103,6 @@ class RunCode(msgspec.Struct, frozen=True, kw_only=True):
     fetch_files: list[str] = []
     protected: bool | None = None
     on_forbidden: OnForbidden = "refuse"
-    strict: bool = False
     trusted: ApiNames = ()
 
 
@@ -159,6 +159,8 @@ def call_of(
         Unprocessable: the request is refused.
     """
     asked, names = _decoded(body)
+    if "strict" in names:  # other unknown fields are ignored, but this field has asked for protection
+        raise Unprocessable(REMOVED_FIELDS["strict"], "strict")
     if asked.language not in LANGUAGES:
         raise Unprocessable(
             f"Input should be {' or '.join(map(repr, LANGUAGES))}: this sandbox runs Java alone",
@@ -172,13 +174,10 @@ def call_of(
     tested = asked.language == JUNIT
     if asked.protected and not tested:
         raise Unprocessable(f"only unit tests can be protected: use the language {JUNIT!r}", "protected")
-    is_default = protected is None and asked.protected is None and not asked.strict
-    is_asked = protected or (asked.strict if asked.protected is None else asked.protected)
-    protected = tested and (_has_separate_tests(asked) if is_default else bool(is_asked))
+    is_default = protected is None and asked.protected is None
+    protected = tested and (_has_separate_tests(asked) if is_default else bool(protected or asked.protected))
     if asked.on_forbidden == "stub" and not protected:
         raise Unprocessable(NEEDS_PROTECTION, "on_forbidden")
-    if asked.strict and not protected:
-        raise Unprocessable(NEEDS_PROTECTION, "strict")
     if protected and any(name.endswith(".class") for name in asked.files):
         raise Unprocessable(_CLASS_FILE, "files")
     if asked.trusted and not protected:

@@ -45,11 +45,6 @@ export class StudentGateway extends ExerciseGateway {
     this.#link = link;
   }
 
-  /** A student's credential can't read the runtimes. If no worker has a display, the run does without. */
-  async offersDisplay() {
-    return true;
-  }
-
   /** @param {{files?: Record<string, unknown>, source?: string, java?: object}} request */
   adapt({ files = {}, source, java: _java, ...rest }) {
     const own = Object.entries(files).filter(([name]) => !this.locked.has(name));

@@ -12,10 +12,11 @@ from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.returned_files import is_valid_name
 from cluster.api.schemas import LibraryName, Lint
-from cluster.config.schema_errors import faults
+from cluster.config.schema_errors import NOT_A_KEY, faults
 from cluster.config.section import Section
 from cluster.config.yaml import Scalar, find_repeated_keys, one_line, read_scalars, with_lines
 from cluster.errors import ConfigError
+from cluster.teaching.migrations.assignment_yml import take_strict
 from cluster.teaching.scoring.model.settings_errors import describe_fault
 from cluster.teaching.scoring.model.typed_values import convert_scalars
 from cluster.text_files import NotText, text_of
@@ -320,7 +321,7 @@ class Settings(Section, frozen=True):
         protected: a list names the APIs that the task needs in addition, such as `[reflection]`. `false`
             means `unprotected: true`. Default: protected, with the harmless APIs that your own code uses.
         unprotected: turns protection off, as `--unprotected` does. A submission can then forge the results of
-            unit tests, and use all your classes. It excludes `protected` and `strict`.
+            unit tests, and use all your classes. It excludes `protected`.
         name: the exercise's name on the gateway, unless `publish` has `--name`. Default: the name of the
             folder or the zip file.
         show: further files that students see but cannot change, such as a data file. `--show` adds to them.
@@ -328,7 +329,8 @@ class Settings(Section, frozen=True):
             `--keep-files`.
         on_forbidden: with `stub`, the use of a forbidden API fails the tests that reach it; with `refuse`,
             all of them. Default: a doubt about each student whose points depend on a forbidden use.
-        strict: has no effect, because protected tests are always strict.
+        strict: no key of the file. Grading sets it once `trusted` has each class that a submission may use.
+            Stored exercises have it under this name, and 0.11.0 reads it there.
         trusted: further classes of yours that submissions may use, each with its package, and packages and
             classes of jars. Default: inferred.
         writable_files: data files that may change while protected tests run, beside those that the solution
@@ -373,7 +375,7 @@ class Settings(Section, frozen=True):
     faulty: FaultySettings | UnsetType = UNSET
     style: bool | StyleSettings | UnsetType = UNSET
     writable_files: Names = ()
-    strict: bool = False
+    strict: Annotated[bool, NOT_A_KEY] = False
     calls: Names = ()
     inputs: Names = ()
     input_file: str = ""
@@ -439,8 +441,8 @@ class Settings(Section, frozen=True):
             yield "$.language: expected the code of the statement's language, such as `de` or `pt-BR`"
         if self.java_settings.locale and not _LOCALE.fullmatch(self.java_settings.locale):
             yield "$.java.locale: expected the codes of a language and a country, such as `de_DE`"
-        if self.unprotected and (self.protected is not False or self.strict):
-            yield "$.unprotected: it contradicts `protected` and `strict`: leave out one of them"
+        if self.unprotected and self.protected is not False:
+            yield "$.unprotected: it contradicts `protected`: leave out one of them"
         if self.checker and self.interactor:
             yield "$.checker: an interactor judges by itself: leave out one of them"
         if (self.checker or self.interactor) and self.compare != CompareSettings():
@@ -530,7 +532,7 @@ def read_settings(data: bytes, name: str = FILE, warnings: list[str] | None = No
     problems = [key.problem for key in find_repeated_keys(text)]
     if not problems:
         doubts: list[str] = []
-        settings, problems = _convert(convert_scalars(raw, Settings, doubts))
+        settings, problems = _convert(convert_scalars(raw, Settings, doubts), doubts)
         if not problems:
             doubts += _check_unusual_values(settings)
             if warnings is not None:
@@ -545,9 +547,12 @@ def _join_lines(text: str) -> str:
     return " ".join(filter(None, map(str.strip, _CONTROL.split(text))))
 
 
-def _convert(document: dict[str, Any]) -> tuple[Settings, list[str]]:
+def _convert(document: dict[str, Any], doubts: list[str]) -> tuple[Settings, list[str]]:
     try:
-        settings = msgspec.convert(document, Settings)
+        is_strict = take_strict(document, doubts)
+        settings = msgspec.convert({**document, "strict": is_strict}, Settings)
+    except ConfigError as error:
+        return Settings(), list(error.problems)
     except msgspec.ValidationError as error:
         problems = [describe_fault(fault) for fault in faults(document, Settings)]
         message, _at, place = str(error).partition(" - at `")

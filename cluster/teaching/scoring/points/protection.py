@@ -118,8 +118,7 @@ class Policy:
         files = (tests.files or {}) if self.own else {}
         sources = (text for name, text in files.items() if name.endswith(".java") and isinstance(text, str))
         trusted = Explicit(sorted(self.trusted | (self.own & list_classes(sources))))
-        # Without `strict`, a gateway takes this for the job of an outdated command, and refuses it.
-        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted, strict=True)
+        return msgspec.structs.replace(tests, protected=self.protected or True, trusted=trusted)
 
     def name_classes(self, tests: UnitTestsAsked) -> UnitTestsAsked:
         """Add the classes that students write to a request's `unit_tests`."""

@@ -83,7 +83,6 @@ _ASSIGNMENT_FIELDS = (
     "$.interactor",
     "$.main_class",
     "$.unit_tests.protected",
-    "$.unit_tests.strict",
     "$.unit_tests.trusted",
     "$.unit_tests.submitted_classes",
 )

@@ -296,19 +296,3 @@ def test_a_key_of_an_earlier_release_still_stands_for_its_request(
     assert send(gateway, [program(**fields, idempotency_key="k")])[1][0]["job"] == first
     other = program(source="class B {}", **fields)
     assert send(gateway, other, **{"Idempotency-Key": "k"})[0].code == 409
-
-
-@pytest.mark.parametrize(
-    ("key", "stated", "is_refused"),
-    [
-        ("grade-" + "0" * 64, {}, True),
-        ("grade-" + "0" * 64, {"protected": True}, True),
-        ("grade-" + "0" * 64, {"protected": True, "strict": True}, False),
-        ("grade-" + "0" * 64, {"protected": False}, False),
-        ("grade-7", {}, False),
-    ],
-)
-def test_a_job_of_grade_must_ask_for_strict_or_unprotected_tests(gateway, key, stated, is_refused):
-    job = program(unit_tests={"files": {"T.java": "class T {}"}, **stated}, idempotency_key=key)
-    (accepted,) = send(gateway, [job])[1]
-    assert ("update javacluster" in str(accepted.get("problem"))) == is_refused

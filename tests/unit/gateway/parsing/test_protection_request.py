@@ -22,9 +22,8 @@ def parse(**fields):
     [
         ({}, protect()),
         ({"protected": False}, UnitTests()),
-        ({"protected": True, "strict": False}, protect()),
+        ({"protected": True}, protect()),
         ({"on_forbidden": "stub"}, protect(stubs_forbidden=True)),
-        ({"strict": True}, protect()),
         ({"protected": []}, protect()),
         (
             {"protected": ["reflection", "java.net.*", "reflection"]},
@@ -42,11 +41,10 @@ def test_fields_become_the_protection_of_unit_tests(fields, tests):
     assert parse(**fields) == tests
 
 
-@pytest.mark.parametrize(("field", "value"), [("on_forbidden", "stub"), ("strict", True)])
-def test_option_of_protection_is_refused_without_it(field, value):
+def test_stubs_are_refused_without_protection():
     with pytest.raises(HttpProblem) as caught:
-        parse(protected=False, **{field: value})
-    assert (caught.value.status, caught.value.path) == (422, f"$.unit_tests.{field}")
+        parse(protected=False, on_forbidden="stub")
+    assert (caught.value.status, caught.value.path) == (422, "$.unit_tests.on_forbidden")
 
 
 @pytest.mark.parametrize(

@@ -314,7 +314,7 @@ def test_live_windows_pass_frames_acknowledgements_and_events(world):
     world.show(Painted(ScreenFrame(2, (), (Patch(3, 0, 1, b"\xff"),), full=True)))
     patches = [{"window": 3, "x": 0, "y": 1, "png": "/w=="}]
     frame = {"number": 2, "windows": [], "patches": patches, "full": True}
-    assert client.take() == [{"type": "frame", "job": JOB, "key_locations": True, **frame}]
+    assert client.take() == [{"type": "frame", "job": JOB, **frame}]
     client.send(type="frame_ack", number=2)
     assert world.screen_input == [((), 2)]
     client.send(type="window_events", events=[CLOSE])

@@ -17,7 +17,6 @@ WITHOUT_ROW = {
     "manual": "an error only names the key that is wrong",
     "sealed": "a message only names the key that lacks hidden tests",
     "hidden": "the teacher must choose the tests to seal",
-    "strict": "an error only names it as a contradiction",
 }
 
 _KEY = re.compile(rf"(?:`|\boffer\w*\([\"'])({'|'.join(Settings.__struct_fields__)})[:`\"']")

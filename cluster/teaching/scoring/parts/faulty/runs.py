@@ -197,7 +197,6 @@ class Versions:
             protected=self._allowed,
             trusted=self._trusted,
             submitted_classes=(),
-            strict=True,
         )
         return _StudentSide(replace(self._options, files=files), tests, uploads, package, names)
 

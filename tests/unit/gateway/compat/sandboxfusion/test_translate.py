@@ -92,11 +92,11 @@ def test_unit_tests_are_compiled_with_all_that_lies_beside_them(gateway: Gateway
         ({"code": "", "language": "junit"}, ["code"], "no source"),
         ({"protected": True}, ["protected"], "only unit tests"),
         (
-            {"language": "junit", "protected": True, "strict": True, "files": {"A.class": ""}},
+            {"language": "junit", "protected": True, "files": {"A.class": ""}},
             ["files"],
             "send its source",
         ),
-        ({"language": "junit", "strict": True, "protected": False}, ["strict"], "add `protected: true`"),
+        ({"language": "junit", "strict": True}, ["strict"], "set `protected`"),
         ({"language": "junit", "on_forbidden": "stub"}, ["on_forbidden"], "add `protected: true`"),
         ({"language": "junit", "protected": True}, ["files"], "no source in `files` uses JUnit"),
         ({"language": "junit", "protected": True, "code": "", "files": {"T.java": ""}}, ["code"], "is empty"),
