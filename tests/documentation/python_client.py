@@ -75,8 +75,9 @@ def _format_class(kind: type, variable: str, *, has_constructor: bool = True) ->
 
 
 def _list_members(kind: type) -> dict[str, Any]:
-    members = {name: member for base in reversed(kind.__mro__) for name, member in vars(base).items()}
-    return {name: getattr(kind, name) for name in members if not name.startswith("_")}
+    """Return the public members. Those of the class come before those of its bases, such as a plugin's."""
+    names = [name for base in kind.__mro__ for name in vars(base) if not name.startswith("_")]
+    return {name: getattr(kind, name) for name in names}
 
 
 def _format_constructor(kind: type) -> Iterator[str]:
