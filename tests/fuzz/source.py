@@ -78,7 +78,7 @@ def scan(data: bytes) -> None:
     require(all(new == old or (new == " " and old != "\n") for old, new in pairs), "hiding only blanks text")
     require(len(flatten(source)) <= len(source), "flattening adds nothing")
     require(all(line > 0 for line, _name in find_refused(source, frozenset({"assertj"}))), "uses have lines")
-    notes = describe_weak_tests([SourceFile("A.java", "A.java", source, frozenset(), Role.TEST, "")], {"A"})
+    notes = describe_weak_tests([SourceFile("A.java", "A.java", source, frozenset(), Role.TEST)], {"A"})
     require(all(len(note) < 250 for note in notes), "a note on a weak test is short")
     suite = create_suite({"A.java": source}, {})
     suite.without([*suite.places][::2])

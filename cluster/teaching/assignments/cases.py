@@ -9,7 +9,6 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from functools import partial
 from posixpath import basename, dirname
-from typing import Literal
 
 import attrs
 from msgspec import UNSET, UnsetType
@@ -31,6 +30,7 @@ from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path
 from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, ProvidedFiles, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -48,28 +48,23 @@ def list_input_words(cases: Iterable[Case]) -> set[str]:
     return {word for case in cases for word in (*case.args, *list_words(case.stdin))}
 
 
-def describe_case_file(kind: Literal["input", "output"], test: str) -> str:
-    """Return the reason for the role of a test's file."""
-    return f"{kind} of {test}"
-
-
 class CaseFiles:
     """The files from which the tests were read. An entry of `tests` has none."""
 
     def __init__(self, assignment: Assignment) -> None:
-        self._paths: dict[str, list[str]] = {}
+        self._paths: dict[tuple[FileReason, str], list[str]] = {}
         for file in assignment.other_files:
             if file.role is Role.CASE:
-                self._paths.setdefault(file.reason, []).append(file.path)
+                self._paths.setdefault((file.reason, file.subject), []).append(file.path)
 
     def get_input(self, case: Case) -> str:
         """Return the path of a test's input; empty if it has no file."""
-        (path,) = self._paths.get(describe_case_file("input", case.name), [""])
+        (path,) = self._paths.get((FileReason.INPUT_OF, case.name), [""])
         return path
 
     def get_outputs(self, case: Case) -> list[str]:
         """Return the paths of a test's expected outputs."""
-        return self._paths.get(describe_case_file("output", case.name), [])
+        return self._paths.get((FileReason.OUTPUT_OF, case.name), [])
 
 
 def select_programs(cases: Iterable[Case]) -> list[Case]:

@@ -17,7 +17,8 @@ from cluster.source.declarations import find_identifiers, read_declarations
 from cluster.source.path_texts import can_open_files, find_path_texts
 from cluster.source.tested_files import lists_top_folder
 from cluster.teaching.scoring.files.contents import is_valid_path
-from cluster.teaching.scoring.model.assignment import UNNAMED, UNNEEDED, Assignment, DataFile
+from cluster.teaching.scoring.model.assignment import Assignment, DataFile
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import find_clashing, matches_pattern
 from cluster.teaching.scoring.points.java_names import collect_literals
 from cluster.teaching.scoring.tasks.data_access import Mentions, list_case_words, rank, restrict
@@ -33,12 +34,12 @@ def place_data(assignment: Assignment, shown: Collection[str]) -> Assignment:
     if not assignment.data:
         return assignment
     assignment = _add_named_paths(assignment)
-    mentions = Mentions(attrs.evolve(assignment, shown=tuple(shown)))
+    mentions = Mentions(assignment.as_exercise(shown))
     lists = lists_top_folder(mentions.test_code)
     if (listed := assignment.settings.files) is not UNSET:
         others = [file for file in assignment.data if not matches_pattern(file.project_path, listed)]
         secret = [file for file in others if not file.replaceable and (lists or rank(mentions.tests, file))]
-        left_out = {file: "not in `files`" for file in others if file not in secret}
+        left_out = {file: FileReason.NOT_IN_FILES for file in others if file not in secret}
         return restrict(assignment, secret=secret, left_out=left_out)
     calls = (case.call.text for case in assignment.cases if case.call)
     code = [*mentions.test_code, *mentions.program_code, *calls]
@@ -54,7 +55,9 @@ def place_data(assignment: Assignment, shown: Collection[str]) -> Assignment:
         basename(word) for text in (*(file.content for file in needed), *builds) for word in list_words(text)
     }
     others = [file for file in assignment.data if file not in needed and basename(file.path) not in words]
-    return restrict(assignment, left_out=dict.fromkeys(others, UNNEEDED if has_trials else UNNAMED))
+    return restrict(
+        assignment, left_out=dict.fromkeys(others, FileReason.UNNEEDED if has_trials else FileReason.UNNAMED)
+    )
 
 
 def may_open_files(assignment: Assignment, code: Collection[str]) -> bool:

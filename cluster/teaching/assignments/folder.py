@@ -26,7 +26,6 @@ from cluster.source.java_text import DESCRIPTORS, ENDING, expected_path, find_im
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.teaching.assignments.cases import (
     CaseReader,
-    describe_case_file,
     list_calls,
     list_input_words,
     read_judge,
@@ -38,13 +37,10 @@ from cluster.teaching.assignments.listed_files import settle_overlaps
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_package, read_package
 from cluster.teaching.assignments.packages.overrides import read_overrides
-from cluster.teaching.scoring.files.contents import INVALID_PATH, contents_of, is_valid_path
+from cluster.teaching.scoring.files.contents import contents_of, is_valid_path
 from cluster.teaching.scoring.files.encodings import doubt_teachers_encoding
 from cluster.teaching.scoring.files.trees import entry_of, is_archive, tree_of
 from cluster.teaching.scoring.model.assignment import (
-    DOCUMENT,
-    IN_TEST_FOLDER,
-    LEFT_OUT,
     Assignment,
     Case,
     DataFile,
@@ -54,6 +50,7 @@ from cluster.teaching.scoring.model.assignment import (
     SourceFile,
 )
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import FILE, Settings, find_settings_file, read_settings
@@ -156,9 +153,9 @@ class _Parser:
         self._interactor = self._take_program(self._settings.interactor, Role.INTERACTOR)
         self._solution = self._take_solution()
         for path in [path for path in self._remaining if matches_pattern(path, self._settings.leave_out)]:
-            self._take(path, Role.IGNORED, LEFT_OUT)
+            self._take(path, Role.IGNORED, FileReason.LEFT_OUT)
         self._faulty = {
-            name: [self._take(path, Role.FAULTY, name) for path in paths]
+            name: [self._take(path, Role.FAULTY, FileReason.FAULTY_VERSION, name) for path in paths]
             for name, paths in find_versions(self._remaining, self._solution, self._settings).items()
         }
         self._settings = settle_overlaps(self._settings, self._remaining, self._warnings)
@@ -203,7 +200,9 @@ class _Parser:
         self._check_unique(sources)
         # Only now are the inputs known, which may name a document, as the solution may.
         spelled = NamedPaths.in_code(self._read_solution(), (), list_input_words(cases)).spelled
-        for file in [each for each in self._roles if each.reason == DOCUMENT and each.path in spelled]:
+        for file in [
+            each for each in self._roles if each.reason is FileReason.DOCUMENT and each.path in spelled
+        ]:
             self._roles.remove(file)
             self._remaining[file.path] = entries[file.path]
         data = tuple(self._take_data(named))
@@ -250,8 +249,8 @@ class _Parser:
     def _read_solution(self) -> list[str]:
         return [file.read_source() for file in self._solution if file.name.endswith(ENDING)]
 
-    def _take(self, path: str, role: Role, reason: str = "") -> Entry:
-        self._roles.append(FileRole(path, role, reason))
+    def _take(self, path: str, role: Role, reason: FileReason = FileReason.NONE, subject: str = "") -> Entry:
+        self._roles.append(FileRole(path, role, reason, subject))
         return self._remaining.pop(path)
 
     def _is_wanted(self, path: str) -> bool:
@@ -277,7 +276,10 @@ class _Parser:
         """Take the files of the checker or the interactor."""
         try:
             return read_judge(
-                setting, role, list(self._remaining), lambda path: self._take(path, role, FILE).read()
+                setting,
+                role,
+                list(self._remaining),
+                lambda path: self._take(path, role, FileReason.IN_SETTINGS).read(),
             )
         except SettingError as error:
             raise self._error(role, str(error).removeprefix(f"{FILE}: {role}: ")) from error
@@ -289,7 +291,7 @@ class _Parser:
             if not os.path.isdir(folder):  # unlike `Path.is_dir`, also for a name that is too long
                 raise self._error("solution", f"`{name[:200]}` is not a folder: correct the path")
             for path in [path for path in self._remaining if path.startswith(f"{name}/")]:
-                self._take(path, Role.SOLUTION, FILE)
+                self._take(path, Role.SOLUTION, FileReason.IN_SETTINGS)
             return tuple(tree_of(folder, links=True))
         paths = [path for path in self._remaining if path.lower().partition("/")[0] in _SOLUTION_FOLDERS]
         return tuple(
@@ -308,8 +310,9 @@ class _Parser:
         solved = contents_of(self._solution, modules=modules).sources.values()
         solution = {name: fingerprint(text) for text in solved for name in read_declarations(text).types}
         for at, source in enumerate(sources):
-            if source.reason != FILE and source.types & test_classes:  # it may only inherit its tests
-                sources[at] = attrs.evolve(source, role=Role.TEST, reason="")
+            # A test class may only inherit its tests.
+            if source.reason is not FileReason.IN_SETTINGS and source.types & test_classes:
+                sources[at] = source.with_role(Role.TEST, FileReason.NONE)
             elif source.role is Role.UNDECIDED:
                 sources[at] = infer_role(source, test_classes, solution, self._layout.name)
         return tuple(sources)
@@ -357,22 +360,23 @@ class _Parser:
         has_tests = declares_tests(text)
         in_main = "src/main/" in next(filter(path.startswith, layout.main_roots), "")
         if path.rpartition("/")[2] in DESCRIPTORS or not (declarations.types or configured):
-            self._take(path, Role.IGNORED, "declares no class")
+            self._take(path, Role.IGNORED, FileReason.NO_CLASS)
             return None
+        reason = FileReason.NONE
         if configured and (configured is Role.TEST or not has_tests):
-            role, reason = configured, FILE
-        elif reason := self._exclusion(root):
-            self._ignored_tests += [f"{path} ({reason})"] if has_tests else []
-            self._take(path, Role.IGNORED, reason)
+            role, reason = configured, FileReason.IN_SETTINGS
+        elif exclusion := self._exclusion(root):
+            self._take(path, Role.IGNORED, *exclusion)
+            self._ignored_tests += [f"{path} ({self._roles[-1].describe_reason()})"] if has_tests else []
             return None
         elif in_main and self._has_test_root:
             role = Role.UNDECIDED
         elif has_tests:
             role = Role.TEST
         elif path.startswith(layout.test_roots):
-            role, reason = Role.PROVIDED, IN_TEST_FOLDER
+            role, reason = Role.PROVIDED, FileReason.IN_TEST_FOLDER
         elif declarations.imports_junit:
-            role, reason = Role.PROVIDED, "a test utility"
+            role, reason = Role.PROVIDED, FileReason.TEST_UTILITY
         else:
             role = Role.UNDECIDED
         del self._remaining[path]
@@ -381,16 +385,16 @@ class _Parser:
         module = layout.module_of(path)
         return SourceFile(path, name, text, types, role, reason, in_main=in_main, module=module)
 
-    def _exclusion(self, folder: str) -> str:
-        """Return why the files in a folder are not part of the assignment; empty if they are."""
+    def _exclusion(self, folder: str) -> tuple[FileReason, str] | None:
+        """Return why a folder's files are not part of the assignment, with the subject; None if they are."""
         layout = self._layout
         roots = (*layout.test_roots, *layout.test_resources, *layout.main_resources)
         if folder.startswith(roots):
-            return ""
+            return None
         if layout.is_build_output(folder):
-            return "build output"
+            return FileReason.BUILD_OUTPUT, ""
         reserved = next(_find_reserved(folder, self._reserved), "")
-        return reserved and f"in a folder `{reserved.lower().split('/')[-2]}`"
+        return (FileReason.IN_RESERVED_FOLDER, reserved.lower().split("/")[-2]) if reserved else None
 
     def _take_jars(self) -> dict[str, bytes]:
         jars: dict[str, bytes] = {}
@@ -403,9 +407,9 @@ class _Parser:
             if is_data and not is_configured and path not in layout.jars:
                 continue
             if not is_configured and not layout.is_library(path):
-                self._take(path, Role.IGNORED, "not in `lib` or `jars`")
+                self._take(path, Role.IGNORED, FileReason.UNLISTED_JAR)
             elif not is_configured and TEST_FRAMEWORK_JAR.fullmatch(name):
-                self._take(path, Role.IGNORED, "the cluster has JUnit")
+                self._take(path, Role.IGNORED, FileReason.JUNIT_JAR)
             else:
                 jars[path.replace("/", "-") if name in jars else name] = self._take(path, Role.LIBRARY).read()
         return jars
@@ -425,24 +429,24 @@ class _Parser:
                 reach.startswith(folder) and folder not in with_code and not folder.endswith("-results/")
                 for folder in _find_reserved(path, self._reserved)
             )
-            reason = self._exclusion(path[: path.rfind("/") + 1])
+            exclusion = self._exclusion(path[: path.rfind("/") + 1])
             is_asked_for = layout.is_resource(path) or matches_pattern(path, listed)
             if not is_valid_path(path):
-                self._take(path, Role.IGNORED, INVALID_PATH)
-            elif reason and not is_data and inner not in literals:
-                self._take(path, Role.IGNORED, reason)
+                self._take(path, Role.IGNORED, FileReason.INVALID_PATH)
+            elif exclusion and not is_data and inner not in literals:
+                self._take(path, Role.IGNORED, *exclusion)
             elif is_asked_for or is_expected_file(path, self._settings.output_paths):
                 continue
             elif is_document(path) and not named.has(inner):
-                self._take(path, Role.IGNORED, DOCUMENT)
+                self._take(path, Role.IGNORED, FileReason.DOCUMENT)
             elif is_source_backup(path) and not named.has(inner):
-                self._take(path, Role.IGNORED, "a backup of a source")
+                self._take(path, Role.IGNORED, FileReason.SOURCE_BACKUP)
 
     def _take_graders(self, sources: Sequence[SourceFile], literals: Collection[str]) -> Classroom:
         """Read the course's grading configuration. Submissions must not get the outputs that it expects."""
         classroom = read_graders(self._folder, self._settings, self._remaining.values(), sources)
         for path in sorted(classroom.files & self._remaining.keys() - {*literals}):
-            self._take(path, Role.CASE, "of GitHub Classroom")
+            self._take(path, Role.CASE, FileReason.OF_CLASSROOM)
         return classroom
 
     def _drop_other_modules(
@@ -450,11 +454,15 @@ class _Parser:
     ) -> tuple[SourceFile, ...]:
         """Ignore the tests of modules in which Classroom runs none, such as earlier weeks' exercises."""
         scheme = classroom.scheme
-        tests = [each for each in sources if each.role is Role.TEST and each.reason != FILE]
+        tests = [
+            each for each in sources if each.role is Role.TEST and each.reason is not FileReason.IN_SETTINGS
+        ]
         others = {each.path for each in tests if scheme and each.module and not scheme.reaches(each.path)}
         if not scheme or len(others) in {0, len(tests)}:
             return sources
-        self._roles += [FileRole(path, Role.IGNORED, "Classroom does not run it") for path in sorted(others)]
+        self._roles += [
+            FileRole(path, Role.IGNORED, FileReason.NOT_RUN_BY_CLASSROOM) for path in sorted(others)
+        ]
         classroom.warnings.append(f"{scheme.file} does not run {abbreviate(sorted(others))}")
         return tuple(each for each in sources if each.path not in others)
 
@@ -486,8 +494,8 @@ class _Parser:
         return completed
 
     def _take_case_file(self, pair: Pair, path: str) -> bytes:
-        reason = describe_case_file("input" if path == pair.input else "output", pair.name)
-        return json_of(self._take(path, Role.CASE, reason).read())
+        reason = FileReason.INPUT_OF if path == pair.input else FileReason.OUTPUT_OF
+        return json_of(self._take(path, Role.CASE, reason, pair.name).read())
 
     def _take_data(self, named: NamedPaths) -> Iterator[DataFile]:
         layout = self._layout
@@ -519,7 +527,7 @@ def _guess_source_roots(sources: Iterable[SourceFile], literals: Iterable[str]) 
 def _provide(source: SourceFile) -> SourceFile:
     """Settle the role of a source where students write only tests, so that no submission's version is run."""
     if source.role is Role.UNDECIDED:
-        source = attrs.evolve(source, role=Role.PROVIDED, reason="students write only tests")
+        source = source.with_role(Role.PROVIDED, FileReason.ONLY_TESTS_WRITTEN)
     return attrs.evolve(source, inferred=False)
 
 

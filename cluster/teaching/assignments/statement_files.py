@@ -62,7 +62,7 @@ def label_statement_files(assignment: Assignment) -> Assignment:
     def label(file: FileRole) -> FileRole:
         is_attached = file.path in linked and file.path.lower().endswith((*IMAGES, *HANDOUTS))
         if file.role is Role.IGNORED and (is_attached or folder / file.path == own):
-            return FileRole(file.path, Role.STATEMENT, "")
+            return FileRole(file.path, Role.STATEMENT)
         return file
 
     return attrs.evolve(assignment, other_files=tuple(map(label, assignment.other_files)))

@@ -14,19 +14,14 @@ from cluster.source.java_text import ENDING
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments, strip_code
 from cluster.teaching.scoring.files.trees import entry_of
-from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, FileRole, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role, SourceFile
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.points.trusted_classes import REFERENCE_AFFIX, REFERENCE_PACKAGE
 from cluster.teaching.scoring.published.version import PublicFile, Version
-from cluster.teaching.scoring.tasks.visible_part import (
-    NEEDED,
-    REFERENCE,
-    find_given,
-    is_test_utility,
-    read_solution,
-)
+from cluster.teaching.scoring.tasks.visible_part import find_given, is_test_utility, read_solution
 
 _SOURCE_ROOTS = ("", "src/", "src/main/java/")
 _OBJECT_METHODS = frozenset({"equals", "hashCode", "toString"})
@@ -39,11 +34,11 @@ def select_student_files(assignment: Assignment) -> Assignment:
     names = {name for text in solution for name in find_identifiers(text) - find_declared_types(text)}
     given = find_given(assignment)
     sources = (
-        attrs.evolve(source, reason=NEEDED)
+        source.with_role(source.role, FileReason.USED_BY_SOLUTION)
         if source.role is Role.PROVIDED
         and source.types & names
         and source not in given
-        and not (source.reason == REFERENCE or is_test_utility(source))
+        and not (source.reason is FileReason.REFERENCE or is_test_utility(source))
         else source
         for source in assignment.sources
     )
@@ -80,9 +75,13 @@ def _find_references(assignment: Assignment, solution: Iterable[str]) -> Iterato
         for name in read_declarations(text).types
     }
     tested = find_test_words(assignment)
-    kept = (*assignment.settings.student_files, *(assignment.shown or ()))
+    kept = (*assignment.settings.student_files, *assignment.shown)
     for source in assignment.sources:
-        if source.role is Role.TEST or source.reason == IN_TEST_FOLDER or matches_pattern(source.path, kept):
+        if (
+            source.role is Role.TEST
+            or source.reason is FileReason.IN_TEST_FOLDER
+            or matches_pattern(source.path, kept)
+        ):
             continue
         if REFERENCE_PACKAGE.search(read_declarations(source.text).package):
             originals = source.types & written.keys()
@@ -120,10 +119,14 @@ def _withhold(assignment: Assignment, references: list[SourceFile]) -> Assignmen
     words = collect_words(each.text for each in others) | find_test_words(assignment)
     used = find_reachable(references, words)
     helpers = (
-        attrs.evolve(source, role=Role.PROVIDED, reason=REFERENCE, inferred=False, in_main=False)
+        attrs.evolve(source.with_role(Role.PROVIDED, FileReason.REFERENCE), inferred=False, in_main=False)
         for source in used
     )
-    ignored = (FileRole(source.path, Role.IGNORED, REFERENCE) for source in references if source not in used)
+    ignored = (
+        FileRole(source.path, Role.IGNORED, FileReason.REFERENCE)
+        for source in references
+        if source not in used
+    )
     paths = abbreviate(sorted(source.path for source in references))
     warning = (
         f"{paths} looks like a reference solution, so students do not get it: "

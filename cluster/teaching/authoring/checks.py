@@ -123,7 +123,7 @@ def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFo
 
 
 def _list_roles(assignment: Assignment) -> tuple[FileUse, ...]:
-    return tuple(FileUse(each.path, str(each.role), each.reason) for each in assignment.files)
+    return tuple(FileUse(each.path, str(each.role), each.describe_reason()) for each in assignment.files)
 
 
 def _locate_attachments(version: Version, statement: Statement) -> dict[str, Attachment]:

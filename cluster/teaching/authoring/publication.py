@@ -77,7 +77,7 @@ def _prepare(
         assignment = turn_off_protection(assignment)
     # These keys only steer the publication, so they must not make two versions differ.
     settings = msgspec.structs.replace(assignment.settings, name="", show=(), keep_files=False)
-    assignment = attrs.evolve(assignment, settings=settings, shown=shown)
+    assignment = attrs.evolve(assignment, settings=settings).as_exercise(shown)
     assignment = select_student_files(assignment)
     if on_read:
         on_read(assignment)

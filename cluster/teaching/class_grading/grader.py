@@ -96,7 +96,7 @@ def _grade(queue: JobQueue, runtimes: Runtimes, model: Assignment, found: Sequen
 
 def _prepare(assignment: Assignment, runtimes: Runtimes) -> tuple[Assignment, Environment]:
     """Add the libraries. An exercise's size is checked before Maven runs, and again with Maven's jars."""
-    if assignment.shown is None:
+    if not assignment.is_exercise:
         return prepare_environment(assignment, runtimes)
     check_assignment_size(assignment, runtimes.request.request_bytes)
     assignment, environment = prepare_environment(assignment, runtimes)

@@ -51,7 +51,7 @@ def announce_assignment(assignment: Assignment, *, is_zipped: bool = False) -> N
     """
     if not assignment.problem:  # a package has fixed places for its files, and no links that leave it
         _announce_files(assignment, is_zipped=is_zipped)
-    if assignment.shown is not None:  # `publish` prints nothing else until the check has ended
+    if assignment.is_exercise:  # `publish` prints nothing else until the check has ended
         click.echo(f"checking the tests{' with the solution' if assignment.solution else ''}", err=True)
 
 

@@ -94,7 +94,7 @@ def print_outputs(assignment: Assignment) -> None:
 
 def print_files(assignment: Assignment) -> None:
     """Print every file with its role."""
-    rows = ((file.path, str(file.role), file.reason) for file in assignment.files)
+    rows = ((file.path, str(file.role), file.describe_reason()) for file in assignment.files)
     print_table([("FILE", "ROLE", "REASON"), *rows])
 
 
@@ -205,7 +205,7 @@ def print_grades_as_json(assignment: Assignment, folder: Path, grades: Iterable[
     from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
 
     files = [
-        {"path": each.path, "role": str(each.role), "reason": each.reason}
+        {"path": each.path, "role": str(each.role), "reason": each.describe_reason()}
         for each in label_statement_files(assignment).files
     ]
     described = [_describe_grade(each) for each in grades]

@@ -13,6 +13,7 @@ from cluster.source.declarations import list_classes
 from cluster.source.usage import find_named_classes
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import list_doubts
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.java_names import strip_package
 from cluster.teaching.scoring.points.protection import Policy, guard_classes, list_students_classes
@@ -24,7 +25,7 @@ from cluster.teaching.scoring.points.trusted_classes import (
     may_open_tests,
 )
 from cluster.teaching.scoring.tasks.jar_access import Jars, withhold_jars
-from cluster.teaching.scoring.tasks.visible_part import NEEDED, find_shown
+from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _UNGUARDED = "a submission can call or change the members of "
 
@@ -103,7 +104,10 @@ def _make_strict(rubric: Rubric) -> Rubric:
         source.path
         for source in assignment.select(Role.PROVIDED, Role.FALLBACK)
         if (names := list_classes([source.text])) & trusted
-        and (may_open_tests(source) or (source.reason != NEEDED and may_have_answers(assignment, names)))
+        and (
+            may_open_tests(source)
+            or (source.reason is not FileReason.USED_BY_SOLUTION and may_have_answers(assignment, names))
+        )
     ]
     given = list_given_sources(assignment)
     exposed += [source.path for source in given if may_have_answers(assignment, source.types)]

@@ -10,7 +10,7 @@ RIGHT, WRONG = 2, 3
 
 
 def build_doubling(factor=RIGHT):
-    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT, "")
+    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT)
     case = Case("seven", stdin=b"7", expected=b"%d" % (7 * factor))
     assignment = Assignment("Twice", Settings(), "plain folder", (starter,), (case,))
     items = build_items(assignment, None, is_solution=False)

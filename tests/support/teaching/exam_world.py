@@ -1,7 +1,6 @@
 """A `GradebookWorld` whose exercise has sealed tests, or parts that a person marks."""
 
 import attrs
-from msgspec.structs import replace
 
 from cluster.teaching.scoring.published.version import create_version
 from tests.support.teaching.exercise_world import describe_publication
@@ -17,7 +16,7 @@ def build_exam(number, visibilities=(), **settings):
     for at, visibility in enumerate(visibilities, len(items) - len(visibilities)):
         items[at] = attrs.evolve(items[at], hidden=True, visibility=visibility)
     assignment = rubric.assignment
-    assignment = attrs.evolve(assignment, settings=replace(assignment.settings, **settings), shown=())
+    assignment = assignment.with_settings(**settings).as_exercise()
     return create_version(attrs.evolve(rubric, assignment=assignment, items=tuple(items)), 4, "")
 
 

@@ -28,7 +28,7 @@ PLAN_ID = hashlib.sha256(PLAN).hexdigest()
 
 
 def build_version(statement="# Twice", title="Twice", secret_output=b"9422"):
-    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT, "")
+    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT)
     cases = (
         Case("shown", stdin=b"1", expected=b"2"),
         Case("secret", stdin=SECRET.encode(), expected=secret_output),

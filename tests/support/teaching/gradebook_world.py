@@ -27,7 +27,7 @@ DAY = 86_400
 
 
 def build_numbered_version(number, tests=4):
-    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT, "")
+    starter = SourceFile("Main.java", "Main.java", "class Main { }", frozenset({"Main"}), Role.STUDENT)
     cases = tuple(Case(f"t{at}", stdin=f"v{number} {at}".encode(), expected=b"ok") for at in range(tests))
     assignment = Assignment("Leap", Settings(hidden=(cases[-1].name,)), "plain folder", (starter,), cases)
     rubric = Rubric(

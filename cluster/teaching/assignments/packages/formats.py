@@ -16,6 +16,7 @@ from cluster.teaching.assignments.packages.files import ARCHIVES, TIME_LIMIT_FIL
 from cluster.teaching.scoring.files.contents import is_valid_path
 from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import composed, matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem, Replaced
 from cluster.teaching.scoring.model.settings import find_settings_file
@@ -202,8 +203,8 @@ def _check(problem: ContestProblem) -> None:
 
 def _list_roles(problem: ContestProblem) -> Iterator[FileRole]:
     for file in problem.included.values():
-        yield FileRole(file.path, Role.PROVIDED, "included with every submission")
+        yield FileRole(file.path, Role.PROVIDED, FileReason.INCLUDED)
     for validator in problem.validators:
-        place = "workers" if validator.language == "Java" else "this machine"
+        place = FileReason.RUNS_ON_WORKERS if validator.language == "Java" else FileReason.RUNS_LOCALLY
         role = Role.INTERACTOR if problem.interactive else Role.CHECKER
-        yield FileRole(validator.path, role, f"{validator.language}, on {place}")
+        yield FileRole(validator.path, role, place, validator.language)

@@ -18,16 +18,9 @@ from cluster.source.java_text import find_literals
 from cluster.source.path_texts import find_path_texts
 from cluster.source.tested_files import lists_top_folder
 from cluster.teaching.scoring.files.contents import contents_of
-from cluster.teaching.scoring.model.assignment import (
-    ONLY_HIDDEN,
-    ONLY_HIDDEN_CASES,
-    UNNAMED,
-    UNNEEDED,
-    Case,
-    DataFile,
-    Environment,
-)
+from cluster.teaching.scoring.model.assignment import Case, DataFile, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -58,7 +51,7 @@ def settle_data(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
     elif assignment.data:
         rubric = settle_by_names(rubric)
     rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *doubt_chosen_paths(rubric)))
-    reasons = {UNNEEDED} if assignment.shown is None else {UNNEEDED, UNNAMED}
+    reasons = {FileReason.UNNEEDED, FileReason.UNNAMED} if assignment.is_exercise else {FileReason.UNNEEDED}
     if not any(file.reason in reasons for file in rubric.assignment.other_files):
         return rubric
     from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
@@ -120,11 +113,11 @@ class _Trials:
         doubts += yield from self._doubt_missed(unneeded)
         secret = data - given if self._rubric.policy.is_protected else ()
         certain = set(list_paths(hidden.difference(secret, guessed - used_by_hidden)))
-        reason = ONLY_HIDDEN if self._rubric.has_hidden_units else ONLY_HIDDEN_CASES
+        reason = FileReason.ONLY_HIDDEN if self._rubric.has_hidden_units else FileReason.ONLY_HIDDEN_CASES
         roles = (attrs.evolve(f, reason=reason) if f.path in certain else f for f in assignment.other_files)
         assignment = attrs.evolve(assignment, other_files=tuple(roles))
         assignment = restrict(
-            assignment, secret=secret, hidden=hidden, left_out=dict.fromkeys(unneeded, UNNEEDED)
+            assignment, secret=secret, hidden=hidden, left_out=dict.fromkeys(unneeded, FileReason.UNNEEDED)
         )
         return attrs.evolve(self._rubric, assignment=assignment, warnings=(*self._rubric.warnings, *doubts))
 

@@ -15,7 +15,7 @@ from cluster.source.deselection import TaggedTest, deselect_tests
 from cluster.source.lexer import blank
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission
-from cluster.teaching.scoring.model.settings import FILE
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.rubric import has_named_points
 
 _ARGUMENTS = r'(?:\s*\((?:"(?:[^"\\]|\\.)*"|[^()"])*\))?'
@@ -77,7 +77,11 @@ class _Filters:
         self._assignment = assignment
         self._builds = builds
         self._tests = tests
-        unlisted = (source.path for source in assignment.select(Role.TEST) if source.reason != FILE)
+        unlisted = (
+            source.path
+            for source in assignment.select(Role.TEST)
+            if source.reason is not FileReason.IN_SETTINGS
+        )
         self._build_files = {path: find_build_file(path, builds) for path in unlisted}
 
     def excludes(self, test: TaggedTest) -> bool:

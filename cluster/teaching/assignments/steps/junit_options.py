@@ -72,7 +72,7 @@ def probe_junit(environment: Environment, queue: JobQueue) -> Generator[Step, An
     if not environment.unit.junit_jars:
         return environment
     unit = UnitOptions(junit_jars=environment.unit.junit_jars)
-    test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST, "")
+    test = SourceFile("ProbeTest.java", "ProbeTest.java", _PROBE, frozenset({"ProbeTest"}), Role.TEST)
     requests = Requests(Assignment("", Settings(), "", (test,)), attrs.evolve(environment, unit=unit))
     tasks, _notes = requests.tasks(Contents({"Probe.java": "class Probe { }"}, {}, ()))
     try:

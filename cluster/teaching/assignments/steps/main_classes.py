@@ -17,9 +17,9 @@ from cluster.source.java_text import fingerprint
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, strip_nested
-from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 
@@ -41,11 +41,10 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
         return assignment
     started = yield from _find_started_class(assignment, solution, cases[0], drivers)
     driver = next((each for each in drivers if strip_nested(started) in list_classes([each.text])), None)
-    is_exercise = assignment.shown is not None
     if driver is None:
-        doubts = _doubt_renamed_starter(assignment, solution, drivers) if is_exercise else ()
+        doubts = _doubt_renamed_starter(assignment, solution, drivers) if assignment.is_exercise else ()
         return assignment.with_warnings(*doubts)
-    needs_lock = driver.role is Role.STUDENT and is_exercise
+    needs_lock = driver.role is Role.STUDENT and assignment.is_exercise
     if needs_lock:
         assignment = _lock(assignment, driver)
     # Only a test's own main class is also found in another package, where a student may have moved it.
@@ -140,7 +139,9 @@ def _list_drivers(assignment: Assignment, solution: Solution) -> Iterator[Source
     has_own_work = not given.issuperset(map(fingerprint, solution.sources))
     for source in assignment.sources:
         is_supplied = source.role in {Role.PROVIDED, Role.FALLBACK}
-        is_unchanged = source.role is Role.STUDENT and source.reason == BY_SUBMISSIONS and has_own_work
+        is_unchanged = (
+            source.role is Role.STUDENT and source.reason is FileReason.BY_SUBMISSIONS and has_own_work
+        )
         if (is_supplied or is_unchanged) and has_entry_point(source.text):
             yield source
 
@@ -151,7 +152,7 @@ def _list_main_classes(sources: Iterable[SourceFile]) -> list[str]:
 
 def _lock(assignment: Assignment, driver: SourceFile) -> Assignment:
     """Make a part of the starter code a provided class that students still see."""
-    locked = attrs.evolve(driver, role=Role.PROVIDED, reason="the solution's run starts it")
+    locked = driver.with_role(Role.PROVIDED, FileReason.STARTED_BY_SOLUTION)
     provided = (*assignment.settings.provided_files, driver.path)
     sources = tuple(locked if source is driver else source for source in assignment.sources)
     return attrs.evolve(assignment, sources=sources).with_settings(provided_files=provided)

@@ -125,10 +125,9 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
     `grade` runs a class on the same day, with all files that students have submitted. An exercise runs
     sources for weeks, so there the step is the likelier answer.
     """
-    is_exercise = assignment.shown is not None
-    if not is_exercise and not any(case.is_derived for case in assignment.cases):
+    if not assignment.is_exercise and not any(case.is_derived for case in assignment.cases):
         return
-    order = -1 if is_exercise else 1
+    order = -1 if assignment.is_exercise else 1
     if any(_TODAY.search(strip_code(text)) for text in solution.texts):
         answers = (
             confirm("outputs do not depend on the date", "The outputs stay the same while you grade"),

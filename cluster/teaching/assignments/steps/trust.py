@@ -23,6 +23,7 @@ from cluster.source.tested_files import may_read_files
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_types, list_test_names
@@ -53,7 +54,7 @@ def protect(assignment: Assignment, survey: Survey) -> Assignment:
         return assignment
     modules = dict.fromkeys(assignment.modules, ())
     solution = contents_of(assignment.solution, modules=modules).sources.values()
-    if assignment.tests and assignment.shown is not None:
+    if assignment.tests and assignment.is_exercise:
         assignment = (
             _lock(assignment, solution) if solution else assignment.with_warnings(*_doubt_roles(assignment))
         )
@@ -86,7 +87,7 @@ def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
         return assignment
     given = list_given_sources(assignment)
     sources = tuple(
-        attrs.evolve(source, role=Role.PROVIDED, reason="the solution leaves it unchanged", inferred=False)
+        attrs.evolve(source.with_role(Role.PROVIDED, FileReason.UNCHANGED_BY_SOLUTION), inferred=False)
         if source in given
         else source
         for source in assignment.sources
@@ -106,9 +107,7 @@ def _supply_readers(assignment: Assignment) -> Assignment:
     given = [each for each in list_given_sources(assignment) if each.role is Role.STUDENT]
     readers = [each for each in given if may_read_files([each.text])]
     sources = tuple(
-        attrs.evolve(each, role=Role.FALLBACK, reason="the tests read files with it")
-        if each in readers
-        else each
+        each.with_role(Role.FALLBACK, FileReason.READS_FILES_FOR_TESTS) if each in readers else each
         for each in assignment.sources
     )
     return attrs.evolve(assignment, sources=sources)

@@ -1,4 +1,29 @@
-"""The assignment model: what the reader of each layout produces, and all that grading consumes."""
+"""The model of an assignment: the tests, files and settings by which submissions are graded.
+
+The reader of each layout produces an `Assignment`, and all of grading consumes it. The object is immutable:
+each stage returns a copy in which more is settled. A field has its default until its stage, so code must not
+read it earlier.
+
+1. *Reading* (`assignments.folder`, `assignments.packages`) sets every field that no later stage names below.
+   Each file gets a role and a reason. A source's role may still be `UNDECIDED`, or `inferred`.
+2. Only `publish` and the editor's Check *make it an exercise* (`authoring.publication`). They set
+   `is_exercise` and `shown`, and decide which sources students get.
+3. *Preparing* (`assignments.steps.environment`) adds the resolved libraries to `jars`, sets `style`, and
+   creates the `Environment`.
+4. *Verifying* (`class_grading.grader`) runs the teacher's programs. Afterwards no role is `UNDECIDED`, no
+   test `awaits_solution`, and the data files' `is_secret` and `is_hidden` are final. This stage sets
+   `output_folders`, `test_jars` and `correct`, and removes the unusable versions from `faulty`. The result is
+   `Rubric.assignment`, by which submissions are graded.
+5. *Storing* an exercise (`published.version`) empties `solution`, `build_files`, `folder` and `warnings`.
+   `other_files` keeps only the data files, and the files of `list_unnamed`. A gateway sees only this stage.
+
+An exercise differs from an assignment for `grade` in what students have. The students of `grade` worked on
+their own machines, so they may have had any file. The students of an exercise have only what it shows: the
+starter code, the sources and resources that they are given, and the files that match `shown`.
+
+Stored exercises contain the names of these classes' fields, in this order, and the values of `Role`. Read
+`published.codec` and `published.stored_forms` before you change one.
+"""
 
 from __future__ import annotations
 
@@ -9,30 +34,13 @@ import attrs
 import msgspec
 
 from cluster.teaching.scoring.model.doubts import Notice
+from cluster.teaching.scoring.model.file_reasons import DISPLAYED, FileReason
 from cluster.teaching.scoring.model.files import Entry
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.scheme import Launch, Scheme
 from cluster.teaching.scoring.model.settings import JavaSettings, Settings
 from cluster.teaching.scoring.model.style import Style
-
-IN_TEST_FOLDER = "in the folder of the tests"
-"""The reason for the role of a source that helps the tests."""
-
-STARTER_TEST = "students write their tests in it"
-"""The reason for the role of a test class that students complete."""
-
-LEFT_OUT = "`leave_out`"
-"""The reason for the role of a file that this setting names."""
-
-DOCUMENT = "a document or build file"
-UNNAMED = "nothing names it"
-UNNEEDED = "no test needs it"
-"""The reasons for which a file is no data file. Only a solution's runs show the last."""
-
-ONLY_HIDDEN = "the solution needs it only in hidden tests"
-ONLY_HIDDEN_CASES = "the solution needs it only in hidden input/output tests"
-"""The reason for the role of a data file that no run of a visible input/output test has."""
 
 ANY_FILE = ""
 """The path of an `OutputFile` with which a run of the solution returns every file that it writes."""
@@ -45,7 +53,7 @@ class Role(StrEnum):
     PROVIDED = "provided"
     """A source that every submission gets and cannot replace."""
     FALLBACK = "fallback"
-    """A file that a submission gets if it has no version of its own; but see `Assignment.locked`."""
+    """A file that a submission gets unless it has its own version. An exercise locks such sources."""
     STUDENT = "student"
     """A source that students write. The assignment's version is never compiled with a submission."""
     UNDECIDED = "undecided"
@@ -59,16 +67,26 @@ class Role(StrEnum):
     INTERACTOR = "interactor"
     IGNORED = "ignored"
     STATEMENT = "statement"
-    """Only in the list that teachers see: to the tests, such a file is `IGNORED`."""
+    """The statement, or a file that it links to. Outside the teachers' list, such a file is `IGNORED`."""
 
 
 @attrs.frozen
 class FileRole:
-    """The role of a file, by its path in the assignment, and the reason for it."""
+    """The role of a file, and the reason for it.
+
+    Attributes:
+        path: the file's path in the assignment.
+        subject: the test, class or folder that the reason names, if any.
+    """
 
     path: str
     role: Role
-    reason: str
+    reason: FileReason = FileReason.NONE
+    subject: str = ""
+
+    def describe_reason(self) -> str:
+        """Return the reason as teachers read it."""
+        return DISPLAYED[self.reason].format(self.subject)
 
 
 @attrs.frozen
@@ -76,12 +94,13 @@ class SourceFile:
     """A Java source of the assignment.
 
     Attributes:
-        path: its path in the assignment.
+        path: the file's path in the assignment.
         name: the path that the compiler expects, such as `shop/Cart.java`.
-        types: simple names of its top-level types.
-        inferred: the role comes from a heuristic, so it is verified before grading.
-        in_main: it is in `src/main` of a project, where students own the files.
-        module: the folder of its module.
+        types: the simple names of the top-level types.
+        inferred: the role comes from a heuristic, and must be verified before grading.
+        in_main: the file is in `src/main` of a project, where students own the files.
+        module: the folder of the file's module; empty in a project without modules.
+        subject: the test class that the reason names, if any.
     """
 
     path: str
@@ -89,19 +108,26 @@ class SourceFile:
     text: str
     types: frozenset[str]
     role: Role
-    reason: str
+    reason: FileReason = FileReason.NONE
     inferred: bool = False
     in_main: bool = False
     module: str = ""
+    subject: str = ""
+
+    def with_role(self, role: Role, reason: FileReason, subject: str = "") -> SourceFile:
+        """Return the source with another role and reason."""
+        return attrs.evolve(self, role=role, reason=reason, subject=subject)
 
 
 @attrs.frozen
 class Call:
-    """Java code whose outcome is a test's output: any statements, and then an expression.
+    """Java code that a test runs in place of the program: any statements, and then an expression.
+
+    The outcome of the code is the test's output.
 
     Attributes:
-        classes: the qualified names of the solution's and the assignment's classes that it names.
-        is_void: with the solution, it has no value.
+        classes: the qualified names of the solution's and the assignment's classes that the code names.
+        is_void: the expression has no value when it runs with the solution.
     """
 
     text: str
@@ -114,8 +140,9 @@ class OutputFile:
     """A file that a program must write.
 
     Attributes:
-        expected: None if any content is accepted, or if the solution has yet to define it.
-        may_be_missing: the solution does not write it in this test, so it must be missing or empty.
+        expected: the content to compare with; None if there is none. Any content is then accepted, unless
+            the test still `awaits_solution`.
+        may_be_missing: the solution does not write the file in this test, so it must be missing or empty.
     """
 
     path: str
@@ -128,19 +155,22 @@ class Case:
     """An input/output test.
 
     Attributes:
-        expected: None if a checker or an interactor decides, or if any output is accepted.
-        points: None for the default.
-        aliases: further names by which settings may refer to it.
+        expected: the standard output to compare with; None if there is none. That is so while the test
+            `awaits_solution`, if it `ignores_stdout`, if a checker or an interactor needs no expected output,
+            and if any output is accepted.
+        points: None if the test has the default points.
+        aliases: further names by which settings may refer to the test.
         launch: replaces the settings for starting the program and comparing its output.
-        is_secret: its files are in `data/secret`, so it is hidden.
-        main_class: replaces that of the settings. A submission may have it in another package.
+        is_secret: the test's files are in `data/secret`, which makes the test hidden.
+        main_class: the class to start in place of the settings' class. A submission may have it in another
+            package.
         is_main_optional: if a submission lacks `main_class` or its `main`, its own entry point starts.
-        call: replaces the program.
+        call: the code that runs in place of the program.
         input_path: the file in which the program finds `stdin`, in place of standard input.
         prompts: the start and the end of each prompt among the characters of `expected`.
-        contains: the output may have further text.
-        is_derived: the solution defines its expected output, or one of its files.
-        ignores_stdout: only `output_files` are compared, so `expected` is None.
+        contains: the output only has to contain `expected`.
+        is_derived: a run of the solution defines `expected`, or the content of one of `output_files`.
+        ignores_stdout: only `output_files` are compared.
         converts_output: a program's outputs are converted as the expected ones were (`legacy_text`).
     """
 
@@ -171,17 +201,17 @@ class Case:
 
     @property
     def awaits_solution(self) -> bool:
-        """Whether the solution has yet to define its output."""
+        """Whether the solution has yet to define an expected output of this test."""
         return self.is_derived and None in self.expected_outputs
 
     @property
     def needs_review(self) -> bool:
-        """Whether its comparison accepts outputs that a worker rejects."""
+        """Whether the test accepts some outputs that a worker rejects, which grading must compare again."""
         return bool(self.call or self.prompts or self.contains or self.converts_output)
 
     @property
     def is_plain(self) -> bool:
-        """Whether a worker can run and judge it with the settings that all tests share."""
+        """Whether a worker can run and judge the test with the settings that all tests share."""
         uses_files = bool(self.input_path or self.output_files)
         return not (self.needs_review or self.main_class or uses_files or self.awaits_solution)
 
@@ -191,11 +221,12 @@ class DataFile:
     """A data file of the assignment.
 
     Attributes:
-        paths: its paths in the working directory: on the class path, then in the project if that differs.
-        replaceable: it is among the students' own resources; see `Assignment.can_replace`.
-        module: the folder of its module.
-        is_secret: only the unit tests may open it.
-        is_hidden: only hidden tests need it.
+        paths: where programs find the file in their working directory. The first is its path on the class
+            path, and the last is its path in the module.
+        replaceable: the file is among the students' own resources; see `Assignment.can_replace`.
+        module: the folder of the file's module; empty in a project without modules.
+        is_secret: only the code of the unit tests may open the file, and a submission's code may not.
+        is_hidden: only hidden tests need the file, so the runs whose output students see do not get it.
     """
 
     paths: tuple[str, ...]
@@ -206,12 +237,12 @@ class DataFile:
     is_hidden: bool = False
 
     def is_shown(self, patterns: Iterable[str]) -> bool:
-        """Whether students see it in an exercise that shows these further files."""
+        """Whether students see the file in an exercise whose `shown` has these patterns."""
         return self.replaceable or matches_pattern(self.project_path, patterns)
 
     @property
     def path(self) -> str:
-        """The path at which every job has it. The other `paths` are aliases."""
+        """The path at which every job has the file. The other `paths` are aliases."""
         return self.paths[0]
 
     @property
@@ -220,7 +251,7 @@ class DataFile:
 
     @property
     def project_path(self) -> str:
-        """Its path in the assignment."""
+        """The file's path in the assignment."""
         return self.module + self.module_path
 
 
@@ -245,24 +276,32 @@ class FaultyVersion:
 class Assignment:
     """The tests, files and settings by which submissions are graded.
 
+    The module's docstring says at which stage each field becomes valid.
+
     Attributes:
         layout: the name of the project layout, such as `Maven`.
-        jars: contents by file name.
+        sources: the Java sources, except those of the solution, the judges and the faulty versions.
+        cases: the input/output tests. The unit tests are among `sources`.
+        jars: the content of each library, by file name.
         build_files: paths of the teacher's Maven and Gradle files, which declare dependencies.
-        folder: the path with which those begin.
-        java_release: the Java release that the project declares, or None.
+        folder: the assignment's folder on the teacher's machine. The paths of `build_files` begin with it.
+        java_release: the Java release that the project declares; None if it declares none.
         source_root: the folder in which tests expect the students' sources.
         modules: the folders of the project's modules, if it has several.
         solution: the files of the reference solution.
         other_files: the roles of all files that are not among `sources`.
-        problem: the rules of a problem package. It has the contents of `cases`, which are read on demand.
+        warnings: the notes and doubts for the teacher that the stages have collected so far.
+        problem: the rules and tests of a contest's problem package; None for any other assignment. The
+            contents of a package's tests are not in `cases`: the problem reads them on demand.
         scheme: the points that the course's own grading configuration gives.
-        shown: for an exercise, patterns of further files that students see. None: they may have all files.
-        faulty: the versions against which students' tests run. Verification removes the unusable ones.
-        correct: the version with which those tests must pass. Verification builds it from the solution.
-        style: Checkstyle's jars and configurations, once they are prepared for a cluster.
+        is_exercise: a gateway serves the assignment to students, who have only the files that it shows.
+        shown: the patterns of the further files that an exercise shows.
+        faulty: the faulty versions of the solution, which students' tests must catch.
+        correct: the version with which students' tests must pass. It is built from the solution.
+        style: Checkstyle's jars and configurations.
         output_folders: the empty folders with which input/output tests start.
-        test_jars: the names of those of `jars` that neither input/output tests nor an exercise's Run get.
+        test_jars: the names of the `jars` that only unit tests get. Input/output tests and an exercise's Run
+            button do not get them.
     """
 
     title: str
@@ -284,7 +323,8 @@ class Assignment:
     problem: ContestProblem | None = None
     scheme: Scheme | None = None
     folder: str = ""
-    shown: tuple[str, ...] | None = None
+    is_exercise: bool = False
+    shown: tuple[str, ...] = ()
     faulty: tuple[FaultyVersion, ...] = ()
     correct: ProvidedFiles | None = None
     style: Style | None = None
@@ -292,7 +332,16 @@ class Assignment:
     test_jars: tuple[str, ...] = ()
 
     def select(self, *roles: Role) -> list[SourceFile]:
+        """Return the sources that have one of these roles."""
         return [source for source in self.sources if source.role in roles]
+
+    def as_exercise(self, shown: Iterable[str] = ()) -> Assignment:
+        """Return the assignment as an exercise that also shows the files with these patterns."""
+        return attrs.evolve(self, is_exercise=True, shown=tuple(shown))
+
+    def may_be_seen(self, path: str) -> bool:
+        """Whether students may have a file that the layout does not give them, such as a test."""
+        return not self.is_exercise or matches_pattern(path, self.shown)
 
     @property
     def source_texts(self) -> set[str]:
@@ -323,8 +372,13 @@ class Assignment:
 
     def list_unnamed(self) -> list[str]:
         """Return the paths of the files that are left out, although no solution shows them to be unneeded."""
-        reasons = {UNNAMED} if self.solution else {UNNAMED, DOCUMENT}
+        reasons = {FileReason.UNNAMED} if self.solution else {FileReason.UNNAMED, FileReason.DOCUMENT}
         return [file.path for file in self.other_files if file.reason in reasons]
+
+    def select_data(self, *reasons: FileReason) -> list[DataFile]:
+        """Return the data files whose role has one of these reasons."""
+        paths = {file.path for file in self.other_files if file.reason in reasons}
+        return [file for file in self.data if file.project_path in paths]
 
     def without_data(self, removed: DataFile) -> Assignment:
         return attrs.evolve(self, data=tuple(file for file in self.data if file is not removed))
@@ -337,7 +391,7 @@ class Assignment:
     @property
     def locked(self) -> list[SourceFile]:
         """The supplied sources that a submission cannot replace. An exercise locks its fallback sources."""
-        return self.select(Role.PROVIDED) if self.shown is None else self.select(Role.PROVIDED, Role.FALLBACK)
+        return self.select(Role.PROVIDED, Role.FALLBACK) if self.is_exercise else self.select(Role.PROVIDED)
 
     def can_replace(self, file: DataFile) -> bool:
         """Return whether a submission's version of a data file takes precedence."""
@@ -351,7 +405,7 @@ class Assignment:
     @property
     def files(self) -> list[FileRole]:
         """Every file with its role, sorted by path."""
-        sources = (FileRole(source.path, source.role, source.reason) for source in self.sources)
+        sources = (FileRole(each.path, each.role, each.reason, each.subject) for each in self.sources)
         return sorted([*sources, *self.other_files], key=lambda file: file.path)
 
 
@@ -360,11 +414,11 @@ class UnitOptions:
     """The options that the project's build and the tests' own timeouts add to requests for unit tests.
 
     Attributes:
-        java, limits: fields of the request. Those of `assignment.yml` take precedence.
+        java, limits: values for these fields of the request. The values in `assignment.yml` take precedence.
         limits_per_invocation: a test with several invocations has a timeout for each.
         junit_jars: the declared JUnit by file name, if it replaces the cluster's.
         junit_version: the declared version, if it is newer than the cluster's.
-        junit_error: why that version is not used.
+        junit_error: why the declared version is not used.
         shortfalls: the limits that may be lower than the tests allow, each with its verdict. Exercises do not
             store them.
     """
@@ -386,9 +440,9 @@ class Environment:
         identity: everything on the cluster's side that can change a result; part of each cache key.
         files_max: files that the gateway accepts in one program.
         unresolved: why declared libraries are missing; empty if the cluster has them all.
-        resolution_error: why dependencies were not resolved, even if the cluster's libraries replace them.
-            These may lack a module, such as `mockito-junit-jupiter`.
-        jdks: the versions of the JDK that the cluster has for it.
+        resolution_error: why the dependencies were not resolved. The cluster's own libraries may replace
+            them, but may lack a module, such as `mockito-junit-jupiter`.
+        jdks: the versions of the cluster's JDKs that match `java`.
         share_jvm: the cluster lets tests share a JVM.
         missing_preview: why the preview features that the build enables are not available.
         unresolved_groups: Maven's groups of the missing libraries. Exercises do not store them.

@@ -55,9 +55,9 @@ class SubmissionGrader:
             for source in rubric.assignment.select(Role.TEST):
                 self._test_versions.setdefault(source.name, set()).add(fingerprint(source.text))
         assignment = rubric.assignment
-        guards_files = rubric.policy.is_protected and assignment.shown is None
+        guards_files = rubric.policy.is_protected and not assignment.is_exercise
         self._given = GivenFiles(assignment) if guards_files else None
-        omitted = list_unit_helpers(assignment) if assignment.cases and assignment.shown is None else ()
+        omitted = list_unit_helpers(assignment) if assignment.cases and not assignment.is_exercise else ()
         self._omitted = list_classes(source.text for source in assignment.sources if source.name in omitted)
         mains = (assignment.settings.common_main_class, *map(assignment.get_main_class, assignment.cases))
         self._started = set(map(strip_package, mains))

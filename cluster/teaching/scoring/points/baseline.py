@@ -15,6 +15,7 @@ from cluster.source.java_text import find_imports, find_main_classes, find_words
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm, list_doubts
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.gate import Doubtful
@@ -32,12 +33,7 @@ from cluster.teaching.scoring.points.rubric import (
     collect_members,
 )
 from cluster.teaching.scoring.points.scorer import score_results
-from cluster.teaching.scoring.points.source_roles import (
-    INTERFACE,
-    Survey,
-    find_reachable,
-    find_test_words,
-)
+from cluster.teaching.scoring.points.source_roles import Survey, find_reachable, find_test_words
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.weights import check_weights
 from cluster.teaching.scoring.points.withholding import (
@@ -252,8 +248,9 @@ def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
         if grade.points and lost and grouped.isdisjoint(lost):
             zeros = {"points": {glob.escape(test.key): 0 for test in lost.values()}}
             answers.insert(int(diagnosis.is_fault), Omission("These tests are wrong: give no points", zeros))
-        wrong = {f"output of {test.key}" for test in lost.values() if test.verdict == Verdict.WRONG_ANSWER}
-        if outputs := [file.path for file in assignment.other_files if file.reason in wrong]:
+        wrong = {test.key for test in lost.values() if test.verdict == Verdict.WRONG_ANSWER}
+        expected = (file for file in assignment.other_files if file.reason is FileReason.OUTPUT_OF)
+        if outputs := [file.path for file in expected if file.subject in wrong]:
             answers.append(Answer("The solution is right, and defines the output", {"leave_out": outputs}))
         if SEVERAL_MAINS in grade.hint_codes:
             answers[:0] = suggest_renaming(assignment, baseline.solution)
@@ -280,12 +277,11 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
     Warn if that is every point, or if the code fails in an exercise as each submission would.
     """
     assignment = rubric.assignment
-    is_exercise = assignment.shown is not None
     sources = assignment.select(Role.STUDENT)
     starter = score_results(rubric, results)
     rubric = attrs.evolve(rubric, starter_shares=tuple(test.share for test in starter.tests))
     lacks_main = NO_ENTRY_POINT in starter.hint_codes  # students may add it
-    if is_exercise and not assignment.solution and earns_nothing(starter) and not lacks_main:
+    if assignment.is_exercise and not assignment.solution and earns_nothing(starter) and not lacks_main:
         diagnosis = diagnose(starter, [source.text for source in sources])
         if diagnosis.is_fault:
             cause = f"no completion of the starter code could pass a test. {diagnosis.describe()}"
@@ -302,7 +298,7 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
             "If it is your solution, copy it into the folder `solution` (on the page: Solution, Copy the "
             "starter code), and delete from the original what students write"
         )
-    if not is_exercise:
+    if not assignment.is_exercise:
         return rubric.with_warnings(f"{cause}. {remedy}")
     answers = (Answer(remedy), confirm(STARTER_IS_COMPLETE, "Students are meant to get this code"))
     return rubric.with_warnings(Doubt(f"students would get a solution: {cause}", answers))
@@ -402,4 +398,4 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
 def find_suspects(assignment: Assignment) -> list[SourceFile]:
     """Return the sources that submissions get by inference, and that could earn them points."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    return [source for source in supplied if source.inferred and source.reason != INTERFACE]
+    return [source for source in supplied if source.inferred and source.reason is not FileReason.INTERFACE]

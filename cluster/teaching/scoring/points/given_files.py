@@ -16,10 +16,11 @@ from cluster.source.declarations import list_classes, read_declarations
 from cluster.source.java_text import fingerprint, is_pure_interface
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.java_names import collect_literals, collect_words, list_test_names
-from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
+from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.points.trusted_classes import may_have_answers
 
 
@@ -34,11 +35,13 @@ def list_given_sources(assignment: Assignment) -> list[SourceFile]:
 
 def _is_given(source: SourceFile, assignment: Assignment) -> bool:
     if source.role is not Role.STUDENT:
-        return source.role is Role.FALLBACK and assignment.shown is None
+        return source.role is Role.FALLBACK and not assignment.is_exercise
     # Teachers mark the gaps in starter code with these words.
     is_unfinished = "TODO" in source.text or "UnsupportedOperationException" in source.text
     # With a solution, a student's class has an inferred role only if the solution leaves it unchanged.
-    is_complete = bool(assignment.solution) or (source.reason == BY_SUBMISSIONS and not is_unfinished)
+    is_complete = bool(assignment.solution) or (
+        source.reason is FileReason.BY_SUBMISSIONS and not is_unfinished
+    )
     return source.inferred and is_complete
 
 

@@ -16,12 +16,13 @@ from cluster.source.declarations import find_identifiers, has_entry_point
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_main_classes, get_top_level_name, strip_package
 from cluster.teaching.scoring.points.locales import offer_locale
 from cluster.teaching.scoring.points.prompt_hints import find_reworded_prompts, offer_prompts
-from cluster.teaching.scoring.points.source_roles import BY_SUBMISSIONS, find_reachable
+from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.wire.hints import SEVERAL_MAINS
 
@@ -68,7 +69,7 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
     if grade.submission.is_reference or grade.points in {None, grade.points_max}:
         return
     # The student of an exercise is told at once, and can remove a `main`.
-    if SEVERAL_MAINS in grade.hint_codes and assignment.shown is None:
+    if SEVERAL_MAINS in grade.hint_codes and not assignment.is_exercise:
         yield _doubt_main_class(sources, "so none is started")
     environment = grade.rubric and grade.rubric.environment
     for verdict, cause in environment.unit.shortfalls if environment else ():
@@ -78,7 +79,7 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
                 f"a test has reached a limit, but {cause}", (step, confirm(cause, "The limit is right"))
             )
     cases = {case.name: case for case in assignment.cases}
-    is_guessed = assignment.shown is None and not assignment.settings.common_main_class
+    is_guessed = not assignment.is_exercise and not assignment.settings.common_main_class
     if is_guessed and _may_start_wrong_class(cases, grade, sources):
         yield _doubt_main_class(sources, "and the one that was started passes no test")
     for test in grade.tests:
@@ -155,7 +156,9 @@ def find_timed_driver(assignment: Assignment, case: Case) -> str:
         return ""
     started = get_top_level_name(assignment.get_main_class(case))
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    unchanged = [source for source in assignment.select(Role.STUDENT) if source.reason == BY_SUBMISSIONS]
+    unchanged = [
+        source for source in assignment.select(Role.STUDENT) if source.reason is FileReason.BY_SUBMISSIONS
+    ]
     for source in (*supplied, *unchanged):
         if started in source.types if started else has_entry_point(source.text):
             helpers = find_reachable(supplied, find_identifiers(source.text))

@@ -87,7 +87,7 @@ def score_unsealed(
     how the other tests have ended.
     """
     assignment = rubric.assignment
-    if not rubric.seal or assignment.shown is None:
+    if not rubric.seal or not assignment.is_exercise:
         return None
     jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
     both = (jobs.units, jobs.visible_tests or jobs.units)

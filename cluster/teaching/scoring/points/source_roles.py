@@ -24,12 +24,8 @@ from cluster.source.java_text import find_words, fingerprint, is_pure_interface
 from cluster.source.usage import find_used
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.java_names import collect_words, list_test_names
-
-INTERFACE = "an interface"
-BY_SUBMISSIONS = "the submissions show whether students write it"
-
-_NOT_IN_SOLUTION = "the solution does not have it"
 
 _EVIDENCE_MIN = 3
 """Submissions that must lack a project's class before it counts as provided."""
@@ -50,21 +46,17 @@ def infer_role(
     versions = {solution[name] for name in source.types if name in solution}
     test_names = {test for name in source.types for test in list_test_names(name)}
     if versions - {fingerprint(source.text)}:
-        return attrs.evolve(source, role=Role.STUDENT, reason="the solution has another version")
+        return source.with_role(Role.STUDENT, FileReason.CHANGED_BY_SOLUTION)
     # An interface has no code to write, and a class that the solution lacks is not part of the task.
     if is_pure_interface(source.text):
-        role = supplied if layout == PLAIN else Role.FALLBACK
-        reason = INTERFACE
+        source = source.with_role(supplied if layout == PLAIN else Role.FALLBACK, FileReason.INTERFACE)
     elif solution and not versions:
-        role = supplied
-        reason = _NOT_IN_SOLUTION
+        source = source.with_role(supplied, FileReason.NOT_IN_SOLUTION)
     elif tests := sorted(test_names.intersection(test_classes)):
-        role = Role.STUDENT
-        reason = f"{tests[0]} tests it"
+        source = source.with_role(Role.STUDENT, FileReason.TESTED_BY, tests[0])
     else:
-        role = Role.UNDECIDED
-        reason = BY_SUBMISSIONS
-    return attrs.evolve(source, role=role, reason=reason, inferred=True)
+        source = source.with_role(Role.UNDECIDED, FileReason.BY_SUBMISSIONS)
+    return attrs.evolve(source, inferred=True)
 
 
 def find_reachable(sources: Iterable[SourceFile], words: Iterable[str]) -> list[SourceFile]:
@@ -162,7 +154,7 @@ def resolve_roles(assignment: Assignment, survey: Survey) -> Assignment:
 def _is_lacking(assignment: Assignment, source: SourceFile) -> bool:
     """Whether the solution lacks a source, which it no longer gets if students write that."""
     names = {basename(file.name) for file in assignment.solution}
-    is_supplied = source.reason in {INTERFACE, _NOT_IN_SOLUTION}
+    is_supplied = source.reason in {FileReason.INTERFACE, FileReason.NOT_IN_SOLUTION}
     return is_supplied and bool(names) and basename(source.path) not in names
 
 

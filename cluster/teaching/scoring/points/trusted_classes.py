@@ -13,7 +13,8 @@ from cluster.source.declarations import has_entry_point, list_classes, read_decl
 from cluster.source.lexer import mask_code, strip_code
 from cluster.source.members import DeclaredType, parse_members
 from cluster.source.usage import find_closure
-from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.helper_classes import find_needed, list_launched, select_students_code
 from cluster.teaching.scoring.points.java_names import collect_words
 
@@ -56,8 +57,8 @@ def infer_trusted(
         names = list_classes([source.text])
         is_tested = not tested.isdisjoint(names)
         # No list says what the students of `grade` have, but only the tests need what the solution does not.
-        may_be_given = assignment.shown is None and not (solution and is_tested)
-        is_known = source in given or (may_be_given and source.reason != IN_TEST_FOLDER)
+        may_be_given = not assignment.is_exercise and not (solution and is_tested)
+        is_known = source in given or (may_be_given and source.reason is not FileReason.IN_TEST_FOLDER)
         runs_tests = read_declarations(source.text).imports_junit or test_classes & collect_words(
             [source.text]
         )

@@ -16,8 +16,9 @@ from cluster.source.declarations import has_entry_point, read_declarations
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import normalize_path
-from cluster.teaching.scoring.model.settings import ARGUMENT, FILE, CompareSettings, is_file_name
+from cluster.teaching.scoring.model.settings import ARGUMENT, CompareSettings, is_file_name
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
 from cluster.teaching.scoring.points.arguments import (
     MAIN_PARAMETER,
@@ -150,7 +151,9 @@ def _list_lacking(grade: Grade, assignment: Assignment, test: Test, sources: Col
     return [
         source.path
         for source in assignment.select(Role.STUDENT)
-        if source.reason != FILE and not assignment.solution and not source.types.isdisjoint(missing)
+        if source.reason is not FileReason.IN_SETTINGS
+        and not assignment.solution
+        and not source.types.isdisjoint(missing)
         if declared.isdisjoint(read_declarations(source.text).names())
     ]
 

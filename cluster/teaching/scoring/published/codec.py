@@ -2,7 +2,7 @@
 
 Stored exercises contain the names in `stored_names.py`, the names of fields, and the values of enums. A field
 may be added with a default; to rename one, decode the old name too. A gateway refuses a value that uses a
-field which it lacks.
+field which it lacks. `stored_forms.py` has the few fields that are not stored as the model has them.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ import msgspec
 from cluster.archives.member import Member
 from cluster.errors import ConfigError
 from cluster.teaching.migrations.exercise_versions import merge_fields
+from cluster.teaching.scoring.published.stored_forms import load_fields, store_fields
 
 _CONTAINERS: Mapping[str, Callable[[Any], Any]] = {"tuple": tuple, "list": list, "frozenset": frozenset}
 _FILE = "file"
@@ -71,8 +72,8 @@ class Codec:
         if isinstance(value, Member):
             return [_FILE, value.name, b"".join(value.stream())]
         if kind in self._names:
-            fields = {name: self._flatten(each) for name, each in _list_fields(value).items()}
-            return [self._names[kind], fields]
+            fields = store_fields(value, _list_fields(value))
+            return [self._names[kind], {name: self._flatten(each) for name, each in fields.items()}]
         if isinstance(value, Mapping):
             return [_DICT, *([key, self._flatten(each)] for key, each in value.items())]
         if kind.__name__ not in _CONTAINERS:
@@ -92,7 +93,8 @@ class Codec:
         kind = self._classes[name]
         if issubclass(kind, Enum):
             return kind(parts[0])
-        return kind(**{field: self._build(each) for field, each in merge_fields(parts).items()})
+        fields = {field: self._build(each) for field, each in merge_fields(parts).items()}
+        return kind(**load_fields(kind, fields))
 
 
 def count_values(data: bytes) -> int:

@@ -131,7 +131,7 @@ def describe_task(version: Version) -> Task:
     title = "".join(each for each in str(version.rubric.assignment.title) if each.isprintable())
     edited = tuple(sorted(str(each.name) for each in version.files if not each.locked))
     assignment = version.rubric.assignment
-    shown = tuple(map(str, assignment.shown or ()))
+    shown = tuple(map(str, assignment.shown))
     return Task(title[:TEXT_MAX], edited, shown, bool(assignment.settings.unprotected))
 
 

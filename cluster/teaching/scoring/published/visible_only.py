@@ -27,7 +27,7 @@ _PASSED_CASE = ProgramOutcome(Verdict.OK, runs=(CaseResult(Verdict.OK),))
 def seal_rubric(rubric: Rubric) -> Rubric:
     """Return a rubric whose grades have `unsealed`, the part that depends on no hidden test."""
     assignment = rubric.assignment.with_settings(sealed=True)
-    assignment = attrs.evolve(assignment, shown=assignment.shown or ())
+    assignment = attrs.evolve(assignment, is_exercise=True)
     return attrs.evolve(rubric, assignment=assignment, may_omit_visible_job=False)
 
 

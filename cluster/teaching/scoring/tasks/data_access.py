@@ -18,8 +18,9 @@ from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, list_tests_own, list_words
 from cluster.source.java_text import find_literals
 from cluster.source.tested_files import lists_folders, lists_top_folder, may_read_files, sort_test_texts
-from cluster.teaching.scoring.model.assignment import UNNAMED, Assignment, Case, DataFile, FileRole, Role
+from cluster.teaching.scoring.model.assignment import Assignment, Case, DataFile, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.helper_classes import (
     list_launched,
     list_unit_helpers,
@@ -105,7 +106,7 @@ class Mentions:
             *(settings.files or ()),
             *settings.writable_files,
             *settings.show,
-            *(assignment.shown or ()),
+            *assignment.shown,
         )
         is_output = not set(settings.output_paths).isdisjoint(file.paths)
         return file.is_shown(patterns) or file.path.startswith(JUNIT_FILES) or is_output
@@ -187,7 +188,7 @@ class Mentions:
         hidden = set()
         for file in assignment.data:
             is_named = rank(visible, file) == EXACT or basename(file.path) in unique_names
-            if is_named or file.is_shown(assignment.shown or ()) or file.path.startswith(JUNIT_FILES):
+            if is_named or file.is_shown(assignment.shown) or file.path.startswith(JUNIT_FILES):
                 public.add(file)
             elif rank(everything, file) == EXACT or everything.list_clues(file.path) > visible.list_clues(
                 file.path
@@ -207,7 +208,7 @@ def restrict(
     *,
     secret: Collection[DataFile] = (),
     hidden: Collection[DataFile] = (),
-    left_out: Mapping[DataFile, str] | None = None,
+    left_out: Mapping[DataFile, FileReason] | None = None,
 ) -> Assignment:
     """Return the assignment with further secret and hidden files, and without others for these reasons."""
     reasons = {file.project_path: reason for file, reason in (left_out or {}).items()}
@@ -241,14 +242,16 @@ def settle_by_names(rubric: Rubric) -> Rubric:
         names = abbreviate(list_paths(computed))
         answers = (Answer("add a solution"), confirm(f"visible {names}", "students may see these files"))
         notices.append(Doubt(f"visible tests get {names}, which only hidden tests may need", answers))
-    assignment = restrict(assignment, secret=unclear, hidden=hidden, left_out=dict.fromkeys(vague, UNNAMED))
+    assignment = restrict(
+        assignment, secret=unclear, hidden=hidden, left_out=dict.fromkeys(vague, FileReason.UNNAMED)
+    )
     if paths := list_paths(
         file for file in vague if rank(mentions.tests, file) or rank(mentions.program, file)
     ):
         cause = f"nothing names {abbreviate(paths)}, and no solution shows whether programs need it"
         leave_out = Answer("programs must not get it", {"leave_out": [*map(glob.escape, paths)]})
         notices.append(Doubt(cause, (leave_out, offer_files(assignment, paths, "programs read it"))))
-    if assignment.shown is not None:
+    if assignment.is_exercise:
         notices += (doubt for _files, doubt in doubt_secrets(assignment))
     return attrs.evolve(rubric, assignment=assignment, warnings=(*rubric.warnings, *notices))
 
@@ -293,7 +296,7 @@ def _select_own(assignment: Assignment, files: Sequence[DataFile]) -> list[DataF
         return []
     mentions = Mentions(assignment)
     own = set(list_tests_own(mentions.test_code, (), assignment.data_paths))
-    if assignment.shown is not None:
+    if assignment.is_exercise:
         own.update(file.path for file in files if not rank(mentions.tests, file))
     return [file for file in files if own.intersection(file.paths)]
 
@@ -303,13 +306,21 @@ def list_paths(files: Iterable[DataFile]) -> list[str]:
     return sorted(file.project_path for file in files)
 
 
+def list_unknown_data(assignment: Assignment) -> list[DataFile]:
+    """Return the data files that are secret because a newer release has given them an unknown reason."""
+    unknown = assignment.select_data(FileReason.UNKNOWN)
+    return [file for file in unknown if not file.is_shown(assignment.shown)]
+
+
 def restrict_stored_data(rubric: Rubric) -> Rubric:
     """Mark the hidden files of a stored version, and note those about which only a solution can decide.
 
     No file becomes secret or is left out, since right submissions may need it. A version that has the roles
-    of its files was decided when it was published.
+    of its files was decided when it was published; only a file with an unknown reason becomes hidden.
     """
     assignment = rubric.assignment
+    if unknown := list_unknown_data(assignment):
+        return attrs.evolve(rubric, assignment=restrict(assignment, hidden=unknown))
     if assignment.other_files or not assignment.data:
         return rubric
     mentions = Mentions(assignment)
@@ -318,7 +329,7 @@ def restrict_stored_data(rubric: Rubric) -> Rubric:
     others = (file for file in assignment.data if file not in given)
     unclear = [file for file in others if mentions.tests_may_read or rank(mentions.tests, file) < 2]
     note = f"submissions can read {abbreviate(list_paths(unclear))}, which they may not need: publish again"
-    roles = tuple(FileRole(path, Role.DATA, "") for path in list_paths(assignment.data))
+    roles = tuple(FileRole(path, Role.DATA) for path in list_paths(assignment.data))
     assignment = attrs.evolve(restrict(assignment, hidden=hidden), other_files=roles)
     return attrs.evolve(
         rubric, assignment=assignment, warnings=(*rubric.warnings, *([note] if unclear else ()))

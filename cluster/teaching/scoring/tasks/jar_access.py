@@ -67,7 +67,7 @@ def withhold_jars(assignment: Assignment, solution: Collection[str], usable: Col
     Args:
         usable: the packages and classes that the settings give to students.
     """
-    if not (assignment.jars and assignment.tests and (assignment.cases or assignment.shown is not None)):
+    if not (assignment.jars and assignment.tests and (assignment.cases or assignment.is_exercise)):
         return assignment
     jars = Jars(assignment.jars)
     classes = {

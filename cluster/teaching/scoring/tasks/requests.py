@@ -26,14 +26,8 @@ from cluster.source.java_text import fingerprint
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import sort_test_texts
 from cluster.source.usage import find_used
-from cluster.teaching.scoring.model.assignment import (
-    ONLY_HIDDEN,
-    ONLY_HIDDEN_CASES,
-    Assignment,
-    Environment,
-    Role,
-    SourceFile,
-)
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import find_clashing
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points import protection
@@ -44,6 +38,7 @@ from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.tasks.case_runs import run_cases
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
+from cluster.teaching.scoring.tasks.data_access import list_unknown_data
 from cluster.teaching.scoring.tasks.options import add_unit_options, build_options, choose_uses
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.teaching.scoring.tasks.runners import find_runners
@@ -100,7 +95,7 @@ class Requests:
         self._data = [(file, encode_data(file.content, self._uploads)) for file in assignment.data]
         self._secret_paths = {path for file in assignment.data if file.is_secret for path in file.paths}
         # Without a hidden unit test, the only job of unit tests gives the feedback too.
-        self._secret_in_units = self._secret_paths | _select_paths(assignment, ONLY_HIDDEN_CASES)
+        self._secret_in_units = self._secret_paths | _select_paths(assignment, FileReason.ONLY_HIDDEN_CASES)
         # Without `secret_files`, a worker keeps the files that the tests read from the program.
         texts = sort_test_texts(assignment.tests.values() if assignment.data else ())
         self._overrules_worker = bool(texts.read or texts.listed)
@@ -365,8 +360,10 @@ class Requests:
         withheld = self._visible.withheld if self._visible else frozenset()
         hidden = [file for file in self._assignment.data if file.is_hidden]
         public = omit_files(supplied, withheld.union(*(file.paths for file in hidden)))
-        supplied = omit_files(supplied, _select_paths(self._assignment, ONLY_HIDDEN, ONLY_HIDDEN_CASES))
-        if self._assignment.shown is not None:  # in an exercise, no student has a secret class
+        supplied = omit_files(
+            supplied, _select_paths(self._assignment, FileReason.ONLY_HIDDEN, FileReason.ONLY_HIDDEN_CASES)
+        )
+        if self._assignment.is_exercise:  # in an exercise, no student has a secret class
             supplied = omit_files(supplied, withheld)
         tasks = self._cases.build(own, public, uploads)
         if public.keys() == supplied.keys():
@@ -386,7 +383,7 @@ def _fingerprint_classes(sources: Iterable[SourceFile]) -> dict[str, str]:
     return {name: fingerprint(each.text) for each in sources for name in read_declarations(each.text).names()}
 
 
-def _select_paths(assignment: Assignment, *reasons: str) -> set[str]:
-    """Return all paths of the data files whose role has one of these reasons."""
-    selected = {file.path for file in assignment.other_files if file.reason in reasons}
-    return {path for file in assignment.data if file.project_path in selected for path in file.paths}
+def _select_paths(assignment: Assignment, *reasons: FileReason) -> set[str]:
+    """Return all paths of the data files whose role has one of these reasons, or an unknown reason."""
+    files = (*assignment.select_data(*reasons), *list_unknown_data(assignment))
+    return {path for file in files for path in file.paths}

@@ -15,7 +15,7 @@ from cluster.teaching.scoring.tasks.visible_part import find_given
 
 def describe_missing_in_run(assignment: Assignment, solution: Iterable[str]) -> Iterator[str]:
     """Yield a warning if the solution's sources, or the code that students get, name unshown data files."""
-    shown = assignment.shown or ()
+    shown = assignment.shown
     public = (*assignment.select(Role.STUDENT), *find_given(assignment))
     named = NamedPaths.in_code([*solution, *(source.text for source in public)], assignment.data_paths)
     usable = (file for file in assignment.data if not (file.is_secret or file.is_hidden))

@@ -14,20 +14,18 @@ import attrs
 from cluster.api.requests import Content
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_main_classes
-from cluster.teaching.scoring.model.assignment import IN_TEST_FOLDER, Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.helper_classes import select_helpers
 from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Item
-from cluster.teaching.scoring.points.source_roles import INTERFACE, find_reachable
+from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.hidden_tests import blank_hidden_tests
 from cluster.teaching.scoring.tasks.task import omit_files
 
-NEEDED = "the solution uses it"
-"""The reason for the role of a provided source that an exercise shows, although nothing else says so."""
-
-REFERENCE = "a reference solution"
-"""The reason for the role of a source that an exercise withholds, wherever it lies."""
+_WITHHELD = frozenset({FileReason.IN_TEST_FOLDER, FileReason.REFERENCE, FileReason.UNKNOWN})
+"""The reasons of the supplied sources that students do not get, unless an exercise shows them on request."""
 
 _FILLER = "NoVisibleTests"
 """A test class for a job that only compiles the submission: the worker reports an error without any test."""
@@ -93,9 +91,12 @@ def _remove_hidden_tests(assignment: Assignment, items: Sequence[Item]) -> dict[
 def find_given(assignment: Assignment) -> list[SourceFile]:
     """Return the supplied sources that are meant for students. The others may be the tests' own oracle."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    candidates = [source for source in supplied if source.reason not in {IN_TEST_FOLDER, REFERENCE}]
+    candidates = [source for source in supplied if source.reason not in _WITHHELD]
     known = [
-        each for each in candidates if each.reason in {INTERFACE, NEEDED} or _is_handed_out(each, assignment)
+        each
+        for each in candidates
+        if each.reason in {FileReason.INTERFACE, FileReason.USED_BY_SOLUTION}
+        or _is_handed_out(each, assignment)
     ]
     starter = assignment.select(Role.STUDENT)
     words = collect_words(source.text for source in (*starter, *known))
@@ -105,7 +106,7 @@ def find_given(assignment: Assignment) -> list[SourceFile]:
 def find_shown(assignment: Assignment) -> list[SourceFile]:
     """Return the sources of `find_given`, and the supplied ones that an exercise shows on request."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    shown = (each for each in supplied if matches_pattern(each.path, assignment.shown or ()))
+    shown = (each for each in supplied if matches_pattern(each.path, assignment.shown))
     return [*find_given(assignment), *shown]
 
 
@@ -117,11 +118,11 @@ def _is_handed_out(source: SourceFile, assignment: Assignment) -> bool:
 def _find_needed_sources(assignment: Assignment, helpers: Sequence[SourceFile]) -> list[SourceFile]:
     """Return the supplied sources that students have, or that an input/output test may start."""
     needed = find_given(assignment)
-    if assignment.shown is None:  # no list says what students have, but they need what the solution needs
+    if assignment.is_exercise:
+        needed += [helper for helper in helpers if matches_pattern(helper.path, assignment.shown)]
+    else:  # no list says what students have, but they need what the solution needs
         usable = [helper for helper in helpers if not is_test_utility(helper)]
         needed += find_reachable(usable, collect_words(read_solution(assignment)))
-    else:
-        needed += [helper for helper in helpers if matches_pattern(helper.path, assignment.shown)]
     if assignment.cases:
         needed += [helper for helper in helpers if find_main_classes(helper.text)]
     return needed + find_reachable(helpers, collect_words(source.text for source in needed))
@@ -139,5 +140,8 @@ def read_solution(assignment: Assignment) -> Iterator[str]:
 
 
 def is_test_utility(source: SourceFile) -> bool:
-    """Whether its folder or its imports show that a source only serves tests."""
-    return source.reason == IN_TEST_FOLDER or read_declarations(source.text).imports_junit
+    """Whether a source only serves tests, as its folder or its imports show, or an unknown reason may say."""
+    return (
+        source.reason in {FileReason.IN_TEST_FOLDER, FileReason.UNKNOWN}
+        or read_declarations(source.text).imports_junit
+    )

@@ -15,8 +15,9 @@ from cluster.source.declarations import Declarations, find_identifiers, read_dec
 from cluster.source.java_text import ENDING
 from cluster.source.junit_source import declares_tests
 from cluster.teaching.scoring.files.contents import contents_of
-from cluster.teaching.scoring.model.assignment import STARTER_TEST, FaultyVersion, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import FaultyVersion, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FaultySettings, Settings
@@ -129,7 +130,7 @@ def mark_starter_tests(sources: Sequence[SourceFile], settings: Settings) -> tup
         and not matches_pattern(each.path, settings.provided_files)
     ]
     return tuple(
-        attrs.evolve(each, role=Role.STUDENT, reason=STARTER_TEST, inferred=False)
+        attrs.evolve(each.with_role(Role.STUDENT, FileReason.STARTER_TEST), inferred=False)
         if each in named or each in empty
         else each
         for each in sources

@@ -17,9 +17,9 @@ from cluster.api.schemas import CLASSES_MAX
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_identifiers
-from cluster.teaching.scoring.model.assignment import STARTER_TEST, Environment, Role
+from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
-from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FaultySettings
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -174,7 +174,7 @@ class TestsScorer:
         tests = index_tests(result, suite)
         passed = {name: test for name, test in tests.items() if test.verdict == Verdict.PASSED}
         # In an exercise, each detail tells the next attempt some bits of the solution's results.
-        is_terse = self._assignment.shown is not None
+        is_terse = self._assignment.is_exercise
         others = (name for name in suite.places if name not in passed)
         remarks = {name: _describe_wrong(tests.get(name), is_terse=is_terse) for name in others}
         wrong = {name for name in remarks if is_wrong(tests.get(name))}
@@ -208,7 +208,7 @@ class TestsScorer:
         """Add the remarks on tests that do not count, and enforce the limit for the wrong ones."""
         exceeds = len(wrong) > self._wrong_max
         # In an exercise, the next attempt would omit the tests that are named, and keep the lucky guesses.
-        if not exceeds or self._assignment.shown is None:
+        if not exceeds or not self._assignment.is_exercise:
             report.findings += [suite.remark(name, text) for name, text in remarks.items()]
         if exceeds:
             raise _SuiteRejected(f"too many tests fail with the solution: the limit is {self._wrong_max}")
@@ -237,15 +237,11 @@ def _list_known_tests(rubric: Rubric) -> Iterator[Body]:
     """Yield the assignment's tests. A secret one includes its name: its body alone may recur by chance."""
     assignment = rubric.assignment
     hidden = {name_test(*item.unit[:2]) for item in rubric.items if item.unit and item.hidden}
-    shown = {
-        each.name
-        for each in assignment.select(Role.TEST)
-        if assignment.shown is None or matches_pattern(each.path, assignment.shown)
-    }
+    shown = {each.name for each in assignment.select(Role.TEST) if assignment.may_be_seen(each.path)}
     for test, file, _member, body in list_bodies(assignment.tests):
         is_public = file in shown and name_test(test.test_class, test.method) not in hidden
         yield body if is_public else (test.method, *body)
-    starters = {each.name: each.text for each in assignment.sources if each.reason == STARTER_TEST}
+    starters = {each.name: each.text for each in assignment.sources if each.reason is FileReason.STARTER_TEST}
     # Students may complete a parameterized test by adding arguments elsewhere.
     yield from (body for test, _file, _member, body in list_bodies(starters) if not test.parameters)
 

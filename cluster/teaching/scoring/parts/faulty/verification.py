@@ -28,8 +28,6 @@ from cluster.projects.data_files import NamedPaths, is_document
 from cluster.source.declarations import list_classes
 from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model.assignment import (
-    IN_TEST_FOLDER,
-    STARTER_TEST,
     Assignment,
     Environment,
     FaultyVersion,
@@ -37,6 +35,7 @@ from cluster.teaching.scoring.model.assignment import (
     Role,
 )
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, FaultySettings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -114,33 +113,37 @@ def _select_sources(assignment: Assignment, solution: Contents) -> dict[str, str
     supplied = [
         each
         for each in assignment.sources
-        if each.role is not Role.TEST and each.reason != STARTER_TEST and each.name not in helpers
+        if each.role is not Role.TEST
+        and each.reason is not FileReason.STARTER_TEST
+        and each.name not in helpers
     ]
     if assignment.tests:  # without tests of the teacher, no class can be meant only for them
         allowed = [
             *find_reachable(supplied, collect_words([*solved.values(), *faults])),
             *find_given(assignment),
         ]
-        supplied = [e for e in supplied if e in allowed or matches_pattern(e.path, assignment.shown or ())]
+        supplied = [e for e in supplied if e in allowed or matches_pattern(e.path, assignment.shown)]
     return apply_changes({each.name: each.text for each in supplied}, solved)
 
 
 def _select_data(assignment: Assignment, solution: Contents, sources: Mapping[str, str]) -> dict[str, bytes]:
     """Return the data files that these sources name or that students may have, and never a secret one."""
     named = NamedPaths.in_code(sources.values(), assignment.data_paths)
-    shown = assignment.shown  # None outside an exercise, where students may have all files
     supplied = {
         path: file.content
         for file in assignment.data
         for path in file.paths
         if not file.is_secret
-        and (named.has(path) or (not file.is_hidden and (shown is None or file.is_shown(shown))))
+        and (
+            named.has(path)
+            or (not file.is_hidden and (file.replaceable or assignment.may_be_seen(file.project_path)))
+        )
     }
     # An exercise shows no file of the solution. Elsewhere, only its documents are left out.
     return supplied | {
         path: content
         for path, content in solution.data.items()
-        if named.has(path) or (shown is None and not is_document(path))
+        if named.has(path) or not (assignment.is_exercise or is_document(path))
     }
 
 
@@ -224,13 +227,12 @@ def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents)
 def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:
     """Warn of the versions that tests catch which students may have: only unchanged copies are left out."""
     assignment = rubric.assignment
-    shown = rubric.assignment.shown
     tests = find_visible_part(assignment, rubric.items).tests if rubric.has_hidden_units else assignment.tests
     sources = {
         each.name: tests.get(each.name, each.text)
         for each in assignment.sources
-        if each.reason in {STARTER_TEST, IN_TEST_FOLDER}
-        or (each.role is Role.TEST and (shown is None or matches_pattern(each.path, shown)))
+        if each.reason in {FileReason.STARTER_TEST, FileReason.IN_TEST_FOLDER}
+        or (each.role is Role.TEST and assignment.may_be_seen(each.path))
     }
     scorer = TestsScorer(rubric, environment)
     nobody = Submission(Student(""), ())

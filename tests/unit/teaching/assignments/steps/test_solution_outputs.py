@@ -28,10 +28,12 @@ def solution_with(code):
 
 @pytest.fixture
 def find_doubts(tmp_path, monkeypatch):
-    def find(program, files, settings, shown=None):
+    def find(program, files, settings, is_exercise=False):
         assignment, solution = prepare(tmp_path, program, files, settings)
         monkeypatch.setattr(solution_outputs, "Solution", lambda *_: solution)
-        assignment = finish(solution_outputs.complete_cases(attrs.evolve(assignment, shown=shown), None))
+        assignment = finish(
+            solution_outputs.complete_cases(attrs.evolve(assignment, is_exercise=is_exercise), None)
+        )
         return list_doubts(assignment.warnings, assignment.settings), assignment.settings
 
     return find
@@ -66,5 +68,5 @@ def test_a_solution_without_the_real_date_raises_no_doubt(find_doubts, code):
 def test_only_an_exercise_doubts_given_outputs_if_the_solution_reads_the_date(find_doubts):
     files = {"1.in": "1", "1.out": "1"} | solution_with("Year.now()")
     assert find_doubts(repeat, files, "")[0] == []
-    (doubt,), _settings = find_doubts(repeat, files, "", shown=())
+    (doubt,), _settings = find_doubts(repeat, files, "", is_exercise=True)
     assert doubt.answers[0].meaning == "Give the date in the input"

@@ -40,7 +40,8 @@ PROJECT = {
 
 def read(folder, files, settings="", shown=None):
     assignment = read_assignment(made(folder, **files, **{"assignment.yml": settings}))
-    return attrs.evolve(resolve_roles(assignment, Survey()), shown=shown)
+    assignment = resolve_roles(assignment, Survey())
+    return assignment if shown is None else assignment.as_exercise(shown)
 
 
 def protect(assignment):

@@ -37,7 +37,7 @@ TEST = "import course.*; class Checks { Item item = Check.of(); }"
 
 
 def trust(used):
-    test = SourceFile("Checks.java", "Checks.java", TEST, frozenset({"Checks"}), Role.TEST, "")
+    test = SourceFile("Checks.java", "Checks.java", TEST, frozenset({"Checks"}), Role.TEST)
     assignment = Assignment("", Settings(), "", (test,), jars=JARS, solution=("Bank.java",) if used else ())
     result = ProgramOutcome("ok", unverified=tuple(Reason("api", "Bank.java", 1, name) for name in used))
     return trust_jars(Policy(True, submitted=frozenset({"Bank"})), assignment, result).trusted

@@ -48,7 +48,7 @@ def test_shown_files_and_protection_stay_with_a_warning(
     assignment = version.rubric.assignment
     stored = msgspec.structs.replace(assignment.settings, unprotected=True)
     rubric = attrs.evolve(
-        version.rubric, assignment=attrs.evolve(assignment, settings=stored, shown=("a.csv",))
+        version.rubric, assignment=attrs.evolve(assignment, settings=stored).as_exercise(["a.csv"])
     )
     teacher.version = attrs.evolve(version, rubric=rubric)
     publish()

@@ -31,7 +31,7 @@ def create_world(jars=None):
     """The exercise has a locked, a secret and a shown test source, and three kinds of data."""
     rubric = build_version().rubric
     sources = (
-        SourceFile(f"{name}.java", f"{name}.java", f"class {name} {{ {body} }}", frozenset({name}), role, "")
+        SourceFile(f"{name}.java", f"{name}.java", f"class {name} {{ {body} }}", frozenset({name}), role)
         for name, body, role in (
             ("Given", "", Role.PROVIDED),
             ("Oracle", f"int x = {SECRET};", Role.PROVIDED),
@@ -47,7 +47,7 @@ def create_world(jars=None):
             DataFile(("shown.bin",), b"\xff"),
             DataFile(("own.txt",), b"starter", replaceable=True),
         ),
-        other_files=(FileRole("shown.bin", Role.DATA, ""),),
+        other_files=(FileRole("shown.bin", Role.DATA),),
         jars=jars or {},
     )
     environment = attrs.evolve(rubric.environment, java=JavaSettings(release=11))

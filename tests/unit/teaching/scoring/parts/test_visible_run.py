@@ -45,9 +45,9 @@ def finish(rounds, respond):
         return end.value, jobs
 
 
-def create_rubric(folder, tests=TESTS, shown=()):
+def create_rubric(folder, tests=TESTS, is_exercise=True):
     assignment = read_assignment(made(folder, **{"Checks.java": tests, "assignment.yml": "hidden: [owes]"}))
-    assignment = attrs.evolve(assignment, shown=shown)
+    assignment = attrs.evolve(assignment, is_exercise=is_exercise)
     return Rubric(assignment, build_items(assignment, None, is_solution=False))
 
 
@@ -110,7 +110,7 @@ def test_a_version_may_omit_the_job_only_if_its_visible_part_compiles_silently(t
 
 
 def test_grade_omits_the_job_as_an_exercise_does(tmp_path):
-    assert may_omit(create_rubric(tmp_path, shown=None))
+    assert may_omit(create_rubric(tmp_path, is_exercise=False))
 
 
 @pytest.mark.parametrize(("source", "omits"), [(FULL, True), ("class Bank { Checks checks; }", False)])
@@ -118,7 +118,7 @@ def test_a_submission_stands_in_for_the_solution_unless_it_names_a_changed_class
     def respond(task):
         return ALONE if "Bank.java" in task.request.files else replace(ALONE, compilation=WARNING)
 
-    rubric = create_rubric(tmp_path, shown=None)
+    rubric = create_rubric(tmp_path, is_exercise=False)
     submission = Submission(Student("ann"), (File.of("Bank.java", source.encode()).as_entry("Bank.java"),))
     rounds = verify_visible_part(rubric, ModuleRequests(rubric.assignment, ENVIRONMENT), [submission])
     assert finish(rounds, respond)[0].may_omit_visible_job == omits

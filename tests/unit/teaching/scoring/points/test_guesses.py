@@ -11,7 +11,7 @@ from cluster.teaching.scoring.points.guesses import review_failures
 from cluster.wire.hints import SEVERAL_MAINS
 
 TIMED = "class Demo { public static void main(String[] a) { System.nanoTime(); } }"
-DRIVER = SourceFile("Demo.java", "Demo.java", TIMED, frozenset({"Demo"}), Role.PROVIDED, "")
+DRIVER = SourceFile("Demo.java", "Demo.java", TIMED, frozenset({"Demo"}), Role.PROVIDED)
 FAILED = Grade(Submission(Student("ida"), ()), 0, 1, (Test("1", "1", "wrong_answer", 0, 1),))
 
 
@@ -59,9 +59,9 @@ def test_a_guessed_encoding_is_a_doubt_only_if_the_rest_is_right(output, is_doub
     assert bool(list_first_answers("è 30", output, converts_output=True)) == is_doubted
 
 
-@pytest.mark.parametrize(("shown", "is_doubted"), [(None, True), ((), False)])
-def test_several_mains_are_a_doubt_unless_the_student_can_submit_again(shown, is_doubted):
-    assignment = Assignment("", read_settings(b""), "", shown=shown)
+@pytest.mark.parametrize(("is_exercise", "is_doubted"), [(False, True), (True, False)])
+def test_several_mains_are_a_doubt_unless_the_student_can_submit_again(is_exercise, is_doubted):
+    assignment = Assignment("", read_settings(b""), "", is_exercise=is_exercise)
     grade = attrs.evolve(FAILED, hint_codes=frozenset({SEVERAL_MAINS}))
     assert bool(review_failures(assignment, grade, {}).doubts) == is_doubted
 

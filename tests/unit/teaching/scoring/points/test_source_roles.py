@@ -65,7 +65,7 @@ def test_a_replaced_class_is_reported_beside_a_failure(command, tmp_path):
 )
 def test_the_offered_setting_follows_the_submissions(changed, missing, key):
     role = {0: Role.STUDENT, 1: Role.UNDECIDED, 2: Role.PROVIDED}[changed]
-    source = SourceFile("Audit.java", "Audit.java", "", frozenset({"Audit"}), role, "", inferred=True)
+    source = SourceFile("Audit.java", "Audit.java", "", frozenset({"Audit"}), role, inferred=True)
     survey = Survey(total=3)
     survey.changed[source.path] = changed
     survey.missing[source.path] = missing

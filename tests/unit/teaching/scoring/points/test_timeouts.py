@@ -13,9 +13,7 @@ from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import score
 from cluster.teaching.scoring.points.timeouts import find_own_line, locate_timeouts, select_own_files
 
-ORACLE = SourceFile(
-    "Oracle.java", "Oracle.java", "class Oracle { }", frozenset({"Oracle"}), Role.PROVIDED, ""
-)
+ORACLE = SourceFile("Oracle.java", "Oracle.java", "class Oracle { }", frozenset({"Oracle"}), Role.PROVIDED)
 CASES = (Case("shown", expected=b""), Case("secret", expected=b""))
 ASSIGNMENT = Assignment("Bank", Settings(hidden=("secret",)), "plain folder", (ORACLE,), CASES)
 

@@ -10,7 +10,7 @@ from cluster.teaching.scoring.points.weak_tests import describe_steered_referenc
 
 def describe(*texts):
     tests = [
-        SourceFile(f"test/T{number}.java", "", text, frozenset(), Role.TEST, "")
+        SourceFile(f"test/T{number}.java", "", text, frozenset(), Role.TEST)
         for number, text in enumerate(texts)
     ]
     return list(describe_weak_tests(tests, {"Calc", "Money"}))
@@ -64,7 +64,7 @@ def test_sound_test_gets_no_note(code):
     [("CalcReference", "Money", 1), ("CalcReference", "int", 0), ("Rows", "Money", 0)],
 )
 def test_reference_solution_that_uses_a_students_class_gets_a_note(name, uses, notes):
-    helper = SourceFile("A.java", "", f"class {name} {{ {uses} a; }}", frozenset({name}), Role.PROVIDED, "")
+    helper = SourceFile("A.java", "", f"class {name} {{ {uses} a; }}", frozenset({name}), Role.PROVIDED)
     assert len(list(describe_steered_references([helper], {"Calc", "Money"}))) == notes
 
 

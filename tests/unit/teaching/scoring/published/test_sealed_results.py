@@ -22,7 +22,7 @@ SEALED = "hidden: [owes]\nsealed: true\n"
 
 def publish(folder, settings):
     assignment = read_assignment(made(folder, **{"Checks.java": TESTS, "assignment.yml": settings}))
-    assignment = attrs.evolve(assignment, shown=())
+    assignment = assignment.as_exercise()
     items = build_items(assignment, None, is_solution=False)
     return create_version(
         Rubric(assignment, items, environment=ENVIRONMENT, may_omit_visible_job=True), 2, ""

@@ -11,13 +11,14 @@ import pytest
 from cluster.api.doubts import Doubt
 from cluster.archives.member import Member
 from cluster.teaching.migrations.exercise_versions import DROPPED_FIELDS
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.published.codec import Codec
 from cluster.teaching.scoring.published.stored_names import STORED_CLASSES
 from cluster.teaching.scoring.published.version import PublicFile, Version
 
 CLASSES = {**STORED_CLASSES, "version.PublicFile": PublicFile, "version.Version": Version}
-NEVER_STORED = (Member, Doubt)
-"""The codec has a form of its own for files, and a version has no warnings."""
+NEVER_STORED = (Member, FileReason, Doubt)
+"""The codec has a form of its own for files and for their reasons, and a version has no warnings."""
 RELEASED = [
     pytest.param(name, set(members.split(", ")), id=f"{file.stem} {name}")
     for file in sorted(Path(__file__).parent.glob("names-*.txt"))

@@ -35,7 +35,7 @@ PROJECT = {
 
 
 def publish(folder, *shown):
-    assignment = attrs.evolve(read_assignment(folder), shown=shown)
+    assignment = read_assignment(folder).as_exercise(shown)
     items = build_items(assignment, None, is_solution=False)
     rubric = Rubric(assignment, items, environment=Environment(JavaSettings(), "", 100))
     return create_version(settle_by_names(rubric), 2, "", shown)

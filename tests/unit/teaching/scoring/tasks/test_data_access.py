@@ -20,7 +20,7 @@ def prepare(folder, visible, hidden, paths, **files):
         f"import org.junit.Test; class T {{ @Test void a() {{ {visible} }} @Test void b() {{ {hidden} }} }}"
     )
     files = {"T.java": test, "assignment.yml": "hidden: [b]", **dict.fromkeys(paths.split(), "x"), **files}
-    assignment = attrs.evolve(read_assignment(made(folder, **files)), shown=())
+    assignment = read_assignment(made(folder, **files)).as_exercise()
     return Rubric(assignment, build_items(assignment, None, is_solution=False), policy=Policy(protected=True))
 
 

@@ -24,8 +24,8 @@ SOLUTION = ["import course.*; class Bank { Queue all; }"]
 
 def create_exercise(uses):
     text = f"import course.*; class Checks {{ int n = org.assertj.Assertions.of({uses}); }}"
-    test = SourceFile("Checks.java", "Checks.java", text, frozenset({"Checks"}), Role.TEST, "")
-    return Assignment("", Settings(), "", (test,), jars=JARS, shown=())
+    test = SourceFile("Checks.java", "Checks.java", text, frozenset({"Checks"}), Role.TEST)
+    return Assignment("", Settings(), "", (test,), jars=JARS, is_exercise=True)
 
 
 @pytest.mark.parametrize(

@@ -37,7 +37,7 @@ from tests.support.teaching.problem_packages import cases, icpc, write
 RECORDED = Path(__file__).with_name("request_json.json")
 
 TEST = "import org.junit.Test; public class BankTest { Bank bank; @Test public void pays() { } }"
-TESTS = (SourceFile("BankTest.java", "BankTest.java", TEST, frozenset({"BankTest"}), Role.TEST, ""),)
+TESTS = (SourceFile("BankTest.java", "BankTest.java", TEST, frozenset({"BankTest"}), Role.TEST),)
 BANK = Contents({"Bank.java": "class Bank { }"}, {"own.bin": b"\xff", "own.txt": b"x" * 5000}, ())
 DATA = (DataFile(("small.txt",), b"1"), DataFile(("binary",), b"\xfe"), DataFile(("large",), bytes(5000)))
 CASES = (

@@ -1,6 +1,5 @@
 """Which version of a supplied class a submission's jobs get."""
 
-import attrs
 import pytest
 
 from cluster.errors import JobError
@@ -47,7 +46,7 @@ def test_without_protection_a_students_version_replaces_a_fallback_class(tmp_pat
 
 @pytest.mark.parametrize("money", [SUBMISSION["shop/Money.java"], "class Money { int withoutPackage; }"])
 def test_each_source_that_an_unprotected_exercise_shows_as_locked_is_the_teachers(tmp_path, money):
-    assignment = attrs.evolve(read(tmp_path), shown=())
+    assignment = read(tmp_path).as_exercise()
     rubric = Rubric(assignment, build_items(assignment, None, is_solution=False), environment=ENVIRONMENT)
     version = decode_version(encode_version(create_version(rubric, 1, "")))
     _own, supplied, _notes = build(version.rubric.assignment, {**SUBMISSION, "shop/Money.java": money})
@@ -58,7 +57,7 @@ def test_each_source_that_an_unprotected_exercise_shows_as_locked_is_the_teacher
 
 def test_provided_resource_is_locked_and_replaces_the_students_version(tmp_path):
     made(tmp_path, **{"src/main/resources/sizes.txt": "3"})
-    assignment = attrs.evolve(read(tmp_path, "provided_files: [sizes.txt]"), shown=())
+    assignment = read(tmp_path, "provided_files: [sizes.txt]").as_exercise()
     contents = Contents({"shop/Till.java": SUBMISSION["shop/Till.java"]}, {"sizes.txt": b"0"}, ())
     (task,), notes = Requests(assignment, ENVIRONMENT).tasks(contents)
     assert ([*task.request.files], task.request.unit_tests.files["sizes.txt"]) == (["shop/Till.java"], "3")

@@ -19,7 +19,7 @@ GIVEN = """class Bank {
         return 0;
     }
 }"""
-SOURCE = SourceFile("Bank.java", "Bank.java", GIVEN, frozenset({"Bank"}), Role.STUDENT, "")
+SOURCE = SourceFile("Bank.java", "Bank.java", GIVEN, frozenset({"Bank"}), Role.STUDENT)
 STARTER = StarterCode(SimpleNamespace(select=lambda *_roles: [SOURCE]))
 
 

@@ -261,34 +261,36 @@ def test_a_hash_template_that_aborts_in_the_first_run_still_has_wrong_tests():
 
 
 @pytest.mark.parametrize(
-    ("limit", "shown", "points", "named"), [(2, (), 3, 2), (1, None, 0, 2), (1, (), 0, 0)]
+    ("limit", "is_exercise", "points", "named"), [(2, True, 3, 2), (1, False, 0, 2), (1, True, 0, 0)]
 )
 def test_honest_mistakes_cost_nothing_up_to_the_limit_and_an_exercise_names_none_beyond(
-    limit, shown, points, named
+    limit, is_exercise, points, named
 ):
     def decide(version, method, job):
         return "failed" if method in {"t4", "t5"} else catch_own(version, method, job)
 
-    part = Cluster(decide, assignment=limit_wrong_tests(limit, shown=shown)).score(5)
+    part = Cluster(decide, assignment=limit_wrong_tests(limit, is_exercise=is_exercise)).score(5)
     assert (part.points, len(part.findings)) == (points, named)
 
 
 @pytest.mark.parametrize("verdict", ["aborted", "skipped", "compile_error"])
-@pytest.mark.parametrize(("shown", "named"), [(None, 2), ((), 0)])
-def test_an_exercise_with_a_limit_does_not_name_the_tests_that_the_limit_ignores(verdict, shown, named):
+@pytest.mark.parametrize(("is_exercise", "named"), [(False, 2), (True, 0)])
+def test_an_exercise_with_a_limit_does_not_name_the_tests_that_the_limit_ignores(verdict, is_exercise, named):
     def decide(version, method, job):
         return verdict if method in {"t4", "t5"} else catch_own(version, method, job)
 
-    part = Cluster(decide, assignment=limit_wrong_tests(0, shown=shown)).score(5)
+    part = Cluster(decide, assignment=limit_wrong_tests(0, is_exercise=is_exercise)).score(5)
     assert (part.points, len(part.findings)) == (3, named)
     assert any("Some tests do not count" in each for each in part.details) is (not named)
 
 
-@pytest.mark.parametrize(("shown", "is_named"), [(None, True), ((), False)])
-def test_an_exercise_with_a_limit_does_not_name_the_wrong_invocation(shown, is_named):
+@pytest.mark.parametrize(("is_exercise", "is_named"), [(False, True), (True, False)])
+def test_an_exercise_with_a_limit_does_not_name_the_wrong_invocation(is_exercise, is_named):
     def number(_version, result):
         return replace(result, unit_tests=tuple(replace(each, message="[7] 6") for each in result.unit_tests))
 
-    cluster = Cluster(lambda *_run: "failed", number, assignment=limit_wrong_tests(1, shown=shown))
+    cluster = Cluster(
+        lambda *_run: "failed", number, assignment=limit_wrong_tests(1, is_exercise=is_exercise)
+    )
     (finding,) = cluster.score(1).findings
     assert ("invocation 7" in finding.message) is is_named

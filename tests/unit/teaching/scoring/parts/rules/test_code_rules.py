@@ -19,7 +19,7 @@ from cluster.teaching.scoring.tasks.task_results import look_up_result, store_re
 from cluster.wire.uses import ApiUse, UseReport
 
 RULES = (RuleSettings("java.util", allow="java.util.Scanner", penalty=2),)
-GIVEN = SourceFile("Given.java", "Given.java", "class Given { }", frozenset({"Given"}), Role.PROVIDED, "")
+GIVEN = SourceFile("Given.java", "Given.java", "class Given { }", frozenset({"Given"}), Role.PROVIDED)
 ASSIGNMENT = Assignment("", Settings(rules=RULES), "", (GIVEN,), cases=(Case("1", (), b"", b""),))
 PROGRAM = Contents({"Main.java": "class Main { }"}, {}, ())
 LIST = ApiUse("java.util", "java.util.ArrayList", "add", "Main.java", 3)
