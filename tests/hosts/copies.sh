@@ -7,7 +7,7 @@ containers=/var/lib/lxc
 describe_installation() { # prints the layout, and a digest of the files that an installation can depend on
   echo "$PEERS $WORKERS $HA $DEBIAN"
   {
-    scripts/list-files | grep -zvE '^(\.ci/|docs/|tests/|[A-Z]+\.md$)' | xargs -0 sha256sum
+    scripts/list-files | grep -zvE '^(\.ci/|\.github/|docs/|tests/|[A-Z]+\.md$)' | xargs -0 sha256sum
     cat tests/hosts/run tests/hosts/copies.sh
   } | sha256sum
 }
