@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
@@ -35,6 +34,8 @@ def name_frame(frame: TraceFrame) -> str:
 
 def quote(text: str, *, is_cut: bool = False) -> str:
     """Return the beginning of a text as a string literal; `...` after it says that there is more."""
+    import json  # slow to import, and every client loads this module
+
     literal = json.dumps(text[:CHARACTERS_SHOWN], ensure_ascii=False)
     return f"{literal}..." if is_cut or len(text) > CHARACTERS_SHOWN else literal
 

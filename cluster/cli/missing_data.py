@@ -6,7 +6,6 @@ import os
 import posixpath
 import re
 import shlex
-import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from pathlib import Path
@@ -161,7 +160,11 @@ def format_command(arguments: Sequence[str], additions: Sequence[str]) -> str:
     """Return the command line of `javacluster run` with further words before the program's arguments."""
     end = arguments.index("--") if "--" in arguments else len(arguments)
     words = ["javacluster", "run", *arguments[:end], *additions, *arguments[end:]]
-    return subprocess.list2cmdline(words) if os.name == "nt" else shlex.join(words)
+    if os.name != "nt":
+        return shlex.join(words)
+    from subprocess import list2cmdline  # slow to import, and `run` needs the module for nothing else
+
+    return list2cmdline(words)
 
 
 def _describe(missed: Mapping[str, Path], arguments: Sequence[str], change: str = "") -> list[str]:

@@ -10,7 +10,6 @@ import click
 
 from cluster.cli.cluster_search import name_command
 from cluster.cli.help_examples import write_examples
-from cluster.cli.removed_tools import REMOVED_COMMANDS
 from cluster.extensions import load_plugins
 
 SIMILARITY_MIN = 0.7
@@ -98,6 +97,8 @@ def require_command(group: click.Group, ctx: click.Context, name: str) -> click.
 
 
 def _suggest(group: click.Group, ctx: click.Context, name: str) -> str:
+    from cluster.cli.removed_tools import REMOVED_COMMANDS  # only a wrong command needs it
+
     if ctx.parent is None and name in REMOVED_COMMANDS:
         return f"It was removed. {REMOVED_COMMANDS[name]}"
     if ctx.parent is None and name.endswith(".java"):

@@ -9,7 +9,7 @@ from cluster.cli import main
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.scoring.templates import KINDS, read_template
 
-EXAMPLES = Path(__file__).parents[3] / "examples"
+EXAMPLES = Path(__file__).parents[4] / "examples"
 
 
 def new(*arguments):
