@@ -15,7 +15,7 @@ from cluster.api.interactive import Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol, read_output
-from cluster.client.errors import NO_RESPONSE, Unreachable
+from cluster.client.errors import NoResponse
 from cluster.client.owner import authorize
 from cluster.client.proxy import find_proxy
 from cluster.client.transport import connect
@@ -116,7 +116,7 @@ class Dialogue:
             with contextlib.suppress(OSError, ValueError), selectors.DefaultSelector() as selector:
                 selector.register(self._socket, selectors.EVENT_READ)  # fails if another thread closed it
                 selector.select(POLL_S)
-        self._protocol.fail(Unreachable(self._url, NO_RESPONSE))
+        self._protocol.fail(NoResponse(self._url))
 
     def _try_receive(self) -> bool:
         try:

@@ -14,8 +14,6 @@ __all__ = ["RETRYABLE", "Refused", "Rejected"]  # they are in `cluster.errors`, 
 
 UNAVAILABLE = frozenset({429, 502, 503, 504})
 
-NO_RESPONSE = "no response in time"
-
 _SERVER_ERROR = 500
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
 
@@ -26,6 +24,13 @@ class Unreachable(Refused):
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(f"no gateway answers at {url}: {reason}")
         self.reason = reason
+
+
+class NoResponse(Unreachable):
+    """The time ran out before a response began."""
+
+    def __init__(self, url: str, hint: str = "") -> None:
+        super().__init__(url, f"no response in time{hint}")
 
 
 class ResponseLost(Refused):

@@ -37,7 +37,7 @@ from cluster.client.calls import (
     steps_with_jars,
 )
 from cluster.client.encoding import ANSWER_MAX, decode_response
-from cluster.client.errors import NO_RESPONSE, Response, Unreachable
+from cluster.client.errors import NoResponse, Response, Unreachable
 from cluster.client.owner import authorize
 from cluster.client.plugins import TwistedClientMethods
 from cluster.client.retry import LONG_RETRY, Attempts, Gateways, Retry
@@ -192,7 +192,7 @@ class TwistedClient(TwistedClientMethods):
         try:
             response = await exchange.addTimeout(self._patience_s, self._reactor)
         except DeferredTimeout as error:
-            raise Unreachable(url, NO_RESPONSE) from error
+            raise NoResponse(url) from error
         return decode_response(response, call.response_type, call.path)
 
     async def _open_dialogue(self, url: str, call: Call[Any]) -> TwistedDialogue:

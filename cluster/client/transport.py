@@ -21,7 +21,7 @@ from cluster.client.address import format_authority, hint_for, split_address
 from cluster.client.calls import CONNECT_S, Call
 from cluster.client.encoding import ANSWER_MAX
 from cluster.client.errors import (
-    NO_RESPONSE,
+    NoResponse,
     NotHttp,
     NotInteractive,
     Refused,
@@ -99,7 +99,7 @@ def open_stream(
         with connection.getresponse() as stream:
             yield stream
     except TimeoutError as error:
-        raise Unreachable(url, f"{NO_RESPONSE}{hint_for(url) if stream is None else ''}") from error
+        raise NoResponse(url, hint_for(url) if stream is None else "") from error
     except (HTTPException, OSError) as error:
         if stream is not None:
             raise ResponseLost(f"the connection to {url} broke during the response: try again") from error

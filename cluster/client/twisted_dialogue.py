@@ -13,7 +13,7 @@ from cluster.api.interactive import Waiting
 from cluster.api.schemas import ProgramResult
 from cluster.client.calls import Call
 from cluster.client.dialogue_protocol import DialogueEvent, DialogueProtocol, read_output
-from cluster.client.errors import NO_RESPONSE, Unreachable
+from cluster.client.errors import NoResponse, Unreachable
 from cluster.errors import Unavailable
 
 # mypy: allow-untyped-calls
@@ -82,7 +82,7 @@ class TwistedDialogue(Protocol, TimeoutMixin):
         self._notify()
 
     def timeoutConnection(self) -> None:
-        self._protocol.fail(Unreachable(self._url, NO_RESPONSE))
+        self._protocol.fail(NoResponse(self._url))
         self.transport.abortConnection()
 
     def connectionLost(self, reason: Failure = connectionDone) -> None:

@@ -24,9 +24,18 @@ _VERDICTS: Mapping[str, TestVerdict] = {
     Verdict.TIME_LIMIT: TestVerdict.TIME_LIMIT,
     Verdict.MEMORY_LIMIT: TestVerdict.MEMORY_LIMIT,
     Verdict.OUTPUT_LIMIT: TestVerdict.OUTPUT_LIMIT,
+    Verdict.RUNTIME_ERROR: TestVerdict.ERROR,
+    Verdict.SIGNALLED: TestVerdict.ERROR,
+    Verdict.CHECKER_ERROR: TestVerdict.ERROR,
+    Verdict.TESTS_FAILED: TestVerdict.ERROR,
+    Verdict.COMPILE_ERROR: TestVerdict.ERROR,
+    Verdict.INTERNAL_ERROR: TestVerdict.ERROR,
+    Verdict.WORKER_LOST: TestVerdict.ERROR,
+    Verdict.CANCELLED: TestVerdict.ERROR,
+    Verdict.EXPIRED: TestVerdict.ERROR,
     TestVerdict.NOT_RUN: TestVerdict.NOT_RUN,
 }
-"""All other verdicts of a run are errors."""
+"""A test's verdict by that of its run. Only a later release's gateway sends another, which is an error."""
 
 
 def run_job(suite: Suite, request: RunRequest, uploads: Mapping[str, bytes]) -> ProgramResult:

@@ -43,6 +43,12 @@ const VERDICTS = {
   memory_limit: ["Memory limit", "warn"],
   output_limit: ["Output limit", "warn"],
   signalled: ["Killed by a signal", "warn"],
+  wrong_answer: ["Wrong answer", "warn"],
+  checker_error: ["Checker error", "warn"],
+  internal_error: ["Internal error", "warn"],
+  worker_lost: ["Worker lost", "warn"],
+  cancelled: ["Cancelled", "warn"],
+  expired: ["Expired", "warn"],
 };
 
 const NO_FILES =
@@ -259,14 +265,12 @@ export class Runner extends EventTarget {
     this.#inputUnavailable = false;
     this.element.className = action;
     this.#title.textContent = { run: "Console", test: "Tests", trace: "Steps" }[action];
-    if (action === "run") this.#setStatus("Connecting", "busy connecting");
-    else this.#setStatus("Compiling", "busy");
+    if (action === "run") this.#setStatus("Connecting", "busy connecting starting");
+    else this.#setStatus("Compiling", "busy starting");
     this.#reveal();
     this.dispatchEvent(new Event("state"));
     const running = this.#submit(connection, action, choice);
-    const isWaiting = () =>
-      this.#connection === connection &&
-      ["Connecting", "Compiling"].includes(this.#verdict.textContent ?? "");
+    const isWaiting = () => this.#connection === connection && this.#verdict.classList.contains("starting");
     let note = "";
     this.#gateway.explainWait(isWaiting, (text) => {
       note = text;
@@ -447,7 +451,7 @@ export class Runner extends EventTarget {
     if (text !== this.#verdict.textContent) {
       clearTimeout(this.#lastingTimer);
       const report = () => this.#announce(`${text}.`, this.#message.textContent, this.#console.tail);
-      if (kind === "busy") this.#lastingTimer = setTimeout(report, LASTING_MS);
+      if (["busy", "busy starting"].includes(kind)) this.#lastingTimer = setTimeout(report, LASTING_MS);
     }
     this.#verdict.textContent = text;
     this.#verdict.className = kind;
@@ -456,7 +460,7 @@ export class Runner extends EventTarget {
 
   /** @param {RunEvent} event */
   #handleEvent(event) {
-    if (this.#verdict.classList.contains("connecting")) this.#setStatus("Compiling", "busy");
+    if (this.#verdict.classList.contains("connecting")) this.#setStatus("Compiling", "busy starting");
     if (event.type === "compiled") {
       this.#showMessage(event.hints?.map(({ message }) => message) ?? []);
       this.#setStatus("Running", "busy");
@@ -605,7 +609,8 @@ export class Runner extends EventTarget {
     const run = result.runs.at(0);
     const diagnostics = compilation?.diagnostics ?? [];
     const broken = diagnostics.some(isError);
-    const [text, kind] = VERDICTS[verdict] ?? [capitalize(verdict.replaceAll("_", " ")), "warn"];
+    // The page may outlive an update of its gateway, and then get a later release's verdict.
+    const [text, kind] = VERDICTS[verdict] ?? [verdict, "warn"];
     const passed = tests.filter((test) => outcomeOf(test) === "passed").length;
     const title = notStarted ? "Can't start" : text;
     this.#setStatus(tests.length ? `${passed} of ${count(tests.length, "test")} passed` : title, kind);

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
-from typing import Annotated, Literal
+from typing import Annotated, Any, Literal, get_type_hints
 
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
@@ -89,24 +90,30 @@ class Rules(msgspec.Struct, frozen=True):
         return self.deadline and max(self.deadline, self.late_until or self.deadline)
 
 
-class _KeywordRules(Asked, frozen=True, kw_only=True):
-    """Keyword-only rules, which follow the positional fields of each subclass."""
+RULE_NAMES = tuple(name for name in Rules.__struct_fields__ if name != "closes")
+"""The rules that a teacher can set. `Rules` declares them, and each other list is derived from it."""
 
-    release: Time | UnsetType | None = UNSET
+_RANGES: dict[str, Any] = {"attempts": AttemptCount | None, "late_penalty": Percentage}
+"""The values that a request may give to each rule that is a number."""
+
+_POSITIONAL_RULES = RULE_NAMES.index("release")
+"""Later rules are keyword-only, so that the fields of each subclass of `RulesAsked` keep their positions."""
 
 
-class RulesAsked(_KeywordRules, frozen=True):
+def _derive_changes(base: type, names: Sequence[str], *, kw_only: bool) -> Any:
+    """Return a subclass with an optional field for each of these rules. A time needs a zone."""
+    hints = get_type_hints(Rules)
+    types = {name: Time | None if hint == datetime | None else hint for name, hint in hints.items()} | _RANGES
+    fields = [(name, types[name] | UnsetType, UNSET) for name in names]
+    return msgspec.defstruct("_Changes", fields, bases=(base,), module=__name__, frozen=True, kw_only=kw_only)
+
+
+_KeywordChanges = _derive_changes(Asked, RULE_NAMES[_POSITIONAL_RULES:], kw_only=True)
+_Changes: Any = _derive_changes(_KeywordChanges, RULE_NAMES[:_POSITIONAL_RULES], kw_only=False)
+
+
+class RulesAsked(_Changes, frozen=True):  # type: ignore[misc, call-arg]  # mypy can't see a derived base
     """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone."""
-
-    practice: bool | UnsetType = UNSET
-    closed: bool | UnsetType = UNSET
-    opens: Time | UnsetType | None = UNSET
-    deadline: Time | UnsetType | None = UNSET
-    attempts: AttemptCount | UnsetType | None = UNSET
-    counts: Literal["best", "last"] | UnsetType = UNSET
-    reveal: Time | UnsetType | None = UNSET
-    late_until: Time | UnsetType | None = UNSET
-    late_penalty: Percentage | UnsetType = UNSET
 
 
 class RulesChange(RulesAsked, frozen=True):

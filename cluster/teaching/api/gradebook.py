@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Annotated, Literal
+from typing import TYPE_CHECKING, Annotated, Literal
 
 import msgspec
 from msgspec import UNSET, Meta, UnsetType
@@ -11,6 +11,7 @@ from msgspec import UNSET, Meta, UnsetType
 from cluster.api.schemas import END, Asked
 from cluster.teaching.api.exercises import (
     ID_DIGITS,
+    RULE_NAMES,
     STUDENT,
     AttemptCount,
     AttemptSummary,
@@ -53,9 +54,14 @@ Id = Annotated[str, Meta(pattern=rf"^[0-9a-f]{{{ID_DIGITS}}}{END}")]
 _LINES = rf"^[^\x00-\x08\x0b-\x1f\x7f]*{END}"
 Comment = Annotated[str, Meta(max_length=COMMENT_MAX, pattern=_LINES)]
 Table = list[list[str | float | None]]
-CourseRule = Literal[
-    "closed", "opens", "deadline", "attempts", "counts", "reveal", "late_until", "late_penalty", "release"
-]
+
+COURSE_RULE_NAMES = tuple(name for name in RULE_NAMES if name != "practice")
+"""The rules that a course can have for itself. The practice link belongs to no course."""
+
+if TYPE_CHECKING:  # mypy accepts no computed `Literal`
+    CourseRule = str
+else:
+    CourseRule = Literal[COURSE_RULE_NAMES]
 
 
 class Task(msgspec.Struct, frozen=True):

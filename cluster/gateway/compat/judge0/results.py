@@ -44,6 +44,17 @@ _BY_VERDICT: Mapping[Verdict, int] = {
     Verdict.OUTPUT_LIMIT: SIGXFSZ,
     Verdict.RUNTIME_ERROR: NZEC,
     Verdict.MEMORY_LIMIT: NZEC,
+    Verdict.SIGNALLED: OTHER,
+    # Only a job has these verdicts, or only a run that the worker judges. A submission's run has none.
+    Verdict.COMPILE_ERROR: INTERNAL_ERROR,
+    Verdict.WRONG_ANSWER: INTERNAL_ERROR,
+    Verdict.CHECKER_ERROR: INTERNAL_ERROR,
+    Verdict.TESTS_FAILED: INTERNAL_ERROR,
+    # The cluster's own failures.
+    Verdict.INTERNAL_ERROR: INTERNAL_ERROR,
+    Verdict.WORKER_LOST: INTERNAL_ERROR,
+    Verdict.CANCELLED: INTERNAL_ERROR,
+    Verdict.EXPIRED: INTERNAL_ERROR,
 }
 _FILE_SIZE_SIGNAL = 25
 
@@ -242,7 +253,7 @@ def _status(run: Run) -> int:
     is_killed = run.verdict is Verdict.MEMORY_LIMIT and run.exit_code is None
     if is_killed or run.verdict is Verdict.SIGNALLED:
         return _BY_SIGNAL.get(run.signal or 0, OTHER)
-    return _BY_VERDICT.get(run.verdict, INTERNAL_ERROR)
+    return _BY_VERDICT[run.verdict]
 
 
 def _message(run: Run, status: int) -> bytes | None:

@@ -41,14 +41,21 @@ from cluster.wire.runtimes import feature_release
 LANGUAGE = "java"
 MILLISECONDS = 1000
 
-_STATUS: Mapping[Verdict, str] = {
+_STATUS: Mapping[Verdict, str | None] = {
+    Verdict.OK: None,
     Verdict.WRONG_ANSWER: "RE",
     Verdict.CHECKER_ERROR: "RE",
     Verdict.TESTS_FAILED: "RE",
     Verdict.RUNTIME_ERROR: "RE",
     Verdict.SIGNALLED: "SG",
     Verdict.TIME_LIMIT: "TO",
+    Verdict.MEMORY_LIMIT: "RE",
     Verdict.OUTPUT_LIMIT: "OL",
+    Verdict.COMPILE_ERROR: "XX",
+    Verdict.INTERNAL_ERROR: "XX",
+    Verdict.WORKER_LOST: "XX",
+    Verdict.CANCELLED: "XX",
+    Verdict.EXPIRED: "XX",
 }
 _KILLED = "SIGKILL"
 _TIME_LIMITS = {
@@ -340,13 +347,11 @@ def _ran(run: Run) -> Stage:
 
 
 def _status(run: Run) -> str | None:
-    if run.verdict is Verdict.OK:
-        return None
     if run.verdict is Verdict.OUTPUT_LIMIT and run.detail == "stderr":
         return "EL"
-    if run.verdict is Verdict.MEMORY_LIMIT:
-        return "SG" if run.exit_code is None else "RE"
-    return _STATUS.get(run.verdict, "XX")
+    if run.verdict is Verdict.MEMORY_LIMIT and run.exit_code is None:
+        return "SG"
+    return _STATUS[run.verdict]
 
 
 def _message(run: Run, status: str | None) -> str | None:

@@ -7,8 +7,20 @@ from collections.abc import Iterator, Sequence
 
 from cluster.wire.jobs import TestVerdict, UnitTest
 
-_MARKS = {TestVerdict.PASSED: "\u2714", TestVerdict.SKIPPED: "\u21b7", TestVerdict.ABORTED: "\u25a0"}
 _FAILED = "\u2718"
+_MARKS = {
+    TestVerdict.PASSED: "\u2714",
+    TestVerdict.SKIPPED: "\u21b7",
+    TestVerdict.ABORTED: "\u25a0",
+    TestVerdict.FAILED: _FAILED,
+    TestVerdict.ERROR: _FAILED,
+    TestVerdict.TIME_LIMIT: _FAILED,
+    TestVerdict.MEMORY_LIMIT: _FAILED,
+    TestVerdict.OUTPUT_LIMIT: _FAILED,
+    TestVerdict.CRASHED: _FAILED,
+    TestVerdict.COMPILE_ERROR: _FAILED,
+    TestVerdict.NOT_RUN: _FAILED,
+}
 _FORK = "\u251c\u2500"
 _END = "\u2514\u2500"
 _STEM = "\u2502 "
@@ -37,7 +49,7 @@ def _tree(classes: dict[str, list[UnitTest]]) -> Iterator[str]:
         yield f"   {_END if last else _FORK} {_short(name)} \u2714"
         for place, test in enumerate(tests, 1):
             words = "" if test.verdict is TestVerdict.PASSED else f" {test.message.partition(chr(10))[0]}"
-            mark = _MARKS.get(test.verdict, _FAILED)
+            mark = _MARKS[test.verdict]
             branch = _END if place == len(tests) else _FORK
             yield f"   {'  ' if last else _STEM} {branch} {test.display_name} {mark}{words}".rstrip()
 

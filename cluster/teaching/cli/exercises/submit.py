@@ -19,7 +19,7 @@ from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
 from cluster.client.calls import PATIENCE_S, POLL_S
-from cluster.client.errors import NO_RESPONSE
+from cluster.client.errors import NoResponse
 from cluster.client.retry import Retry
 from cluster.errors import ClusterError, JobError, ProblemCode, Refused, Rejected
 from cluster.formatting import NAMED_MAX, abbreviate, format_size, number, shown
@@ -130,7 +130,7 @@ def _read_view(link: str, *, is_needed: bool) -> StudentView | None:
             try:
                 return StudentClient(link, retry=Retry(tries=1), timeout_s=_VIEW_S).view()
             except Refused as error:
-                if error.code == ProblemCode.STORE_UNAVAILABLE or NO_RESPONSE in str(error):
+                if error.code == ProblemCode.STORE_UNAVAILABLE or isinstance(error, NoResponse):
                     print_warnings(["the server is slow: the files are sent unchecked, to arrive in time"])
                     return None
         return StudentClient(link, retry=Retry()).view()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta, timezone
-from typing import Any, get_args
+from typing import Any
 from zoneinfo import ZoneInfo
 
 import msgspec
@@ -13,7 +13,7 @@ from cluster.api.times import format_time
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.api.exercises import Rules, RulesAsked
-from cluster.teaching.api.gradebook import CourseCopy, CourseCopyAsked, CourseRule
+from cluster.teaching.api.gradebook import COURSE_RULE_NAMES, CourseCopy, CourseCopyAsked
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.problems import Conflict, QuotaFull
 from cluster.teaching.exercise_server.service.rules import (
@@ -27,8 +27,6 @@ from cluster.teaching.exercise_server.store import attempts, courses, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, ExerciseRecord, Selection
 from cluster.teaching.exercise_server.store.quota import has_room
-
-_COURSE_RULES: tuple[str, ...] = get_args(CourseRule)
 
 
 def check_archivable(execute: Execute, course: CourseRecord) -> None:
@@ -56,7 +54,7 @@ def archive(execute: Execute, course: CourseRecord) -> None:
         regrades.discard(execute, Selection(exercise.id, course.key))
         courses.pin(execute, offering, resolve_version(exercise, offering))
         rules = resolve_class_rules(exercise, offering)
-        frozen = {name: getattr(rules, name) for name in _COURSE_RULES} | {"closed": True}
+        frozen = {name: getattr(rules, name) for name in COURSE_RULE_NAMES} | {"closed": True}
         courses.set_own_rules(execute, offering, RulesAsked(**frozen))
 
 
@@ -110,7 +108,7 @@ def _copy_rules(
     rules = resolve_class_rules(exercise, offering)
     times = {
         name: _shift(time, days, zone)
-        for name in _COURSE_RULES
+        for name in COURSE_RULE_NAMES
         if isinstance(time := getattr(rules, name), datetime)
     }
     shifted = change_rules(msgspec.structs.replace(rules, closed=False, **times), RulesAsked())
@@ -119,9 +117,8 @@ def _copy_rules(
 
 
 def _list_differences(rules: Rules, other: Rules) -> dict[str, Any]:
-    return {
-        name: getattr(other, name) for name in _COURSE_RULES if getattr(other, name) != getattr(rules, name)
-    }
+    values = {name: getattr(other, name) for name in COURSE_RULE_NAMES}
+    return {name: value for name, value in values.items() if value != getattr(rules, name)}
 
 
 def _shift(time: datetime, days: int, zone: ZoneInfo) -> datetime:

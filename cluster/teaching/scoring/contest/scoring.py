@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from statistics import fmean
 
 from cluster.teaching.scoring.model.problem import Aggregation, Code, ContestProblem, Group, Judgement, Member
-from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, OF_UNIT_TESTS, Verdict
 from cluster.teaching.scoring.points.responses import CaseResult
 
 _CODES = {
@@ -19,6 +19,7 @@ _CODES = {
     Verdict.MEMORY_LIMIT: Code.RTE,
     Verdict.SIGNALLED: Code.RTE,
     Verdict.COMPILE_ERROR: Code.CE,
+    **dict.fromkeys(INCONCLUSIVE | OF_UNIT_TESTS, Code.JE),
 }
 _AGGREGATIONS: dict[Aggregation, Callable[[list[float]], float]] = {
     "sum": sum,
@@ -35,8 +36,8 @@ class _JudgeError(Exception):
 
 
 def code_of(verdict: Verdict) -> Code:
-    """Translate the verdict of a run."""
-    return _CODES.get(verdict, Code.JE)
+    """Translate the verdict of a run. A later release's verdict is a judge's error, which gives no score."""
+    return _CODES[verdict] if verdict.is_known else Code.JE
 
 
 def judge(problem: ContestProblem, runs: Sequence[CaseResult]) -> Judgement:

@@ -41,12 +41,30 @@ class Verdict(enum.StrEnum):
         unknown._name_ = unknown._value_ = value
         return unknown
 
+    @property
+    def is_known(self) -> bool:
+        """Whether this release has the verdict. Each table of verdicts has a row for every known one."""
+        return type(self).__members__.get(self.name) is self
+
     def __reduce_ex__(self, _protocol: object) -> tuple[type[Verdict], tuple[str]]:
         return Verdict, (self.value,)  # Python 3.11 may pickle by name, and an unknown verdict is no member
 
 
 PASSED = frozenset({Verdict.OK, Verdict.PASSED})
 LIMIT_VERDICTS = frozenset({Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT, Verdict.OUTPUT_LIMIT})
+OF_UNIT_TESTS = frozenset(
+    {
+        Verdict.PASSED,
+        Verdict.FAILED,
+        Verdict.ERROR,
+        Verdict.SKIPPED,
+        Verdict.ABORTED,
+        Verdict.CRASHED,
+        Verdict.NOT_RUN,
+        Verdict.TESTS_FAILED,
+    }
+)
+"""Verdicts that only a unit test or a job of unit tests has."""
 LOST = frozenset({Verdict.ABSENT, Verdict.EXPIRED, Verdict.WORKER_LOST, Verdict.INTERNAL_ERROR})
 INCONCLUSIVE = LOST | {Verdict.CHECKER_ERROR, Verdict.CANCELLED, Verdict.REFUSED}
 """Verdicts that are not the student's fault, and leave the points unknown. A retry may cure `LOST`."""

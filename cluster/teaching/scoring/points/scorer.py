@@ -12,6 +12,7 @@ from cluster.io_tests.dialogs import lacks_screen
 from cluster.source.junit_source import Outline
 from cluster.source.lexer import blank_comments
 from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.result_markers import STUBBED
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points import verdicts, withholding
@@ -30,7 +31,6 @@ from cluster.teaching.scoring.points.violations import is_guarded
 from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
-STUBBED = "the tests are protected, and those that reach this code fail"
 _PARTIAL_BUILD = "some sources do not compile here: the tests that do not need them count"
 _REASONS_MAX = 10
 """Reasons that feedback lists."""

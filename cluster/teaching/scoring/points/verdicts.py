@@ -19,6 +19,7 @@ from msgspec.structs import replace
 
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.teaching.scoring.model.assignment import Assignment, Case
+from cluster.teaching.scoring.model.result_markers import NO_DETAILS
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.teaching.scoring.points.case_inputs import choose_title, describe_input
 from cluster.teaching.scoring.points.grades import Test
@@ -28,7 +29,7 @@ from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Item, Rubric, TestId, index_results
 
 _UNIT_DETAILS = ("expected", "actual", "trace", "stack", "stdout", "wall_s")
-_NO_DETAILS = "there are no details, because its result differs without the hidden tests"
+_NO_DETAILS = f"{NO_DETAILS} the hidden tests"
 
 
 @attrs.frozen

@@ -14,12 +14,9 @@ from msgspec.structs import replace
 
 from cluster.io_tests.dialogs import lacks_screen
 from cluster.teaching.api.exercises import AttemptResult, GradedTest
+from cluster.teaching.scoring.model.result_markers import NO_DETAILS, STUBBED
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.dialogs import SCREEN_NOTES
-from cluster.teaching.scoring.points.scorer import STUBBED
-
-_NO_DETAILS = "there are no details, because its result differs without"
-"""Begins the message of a visible test whose verdict comes from a run with hidden tests or their files."""
 
 _FAILURE = re.compile(r"(?!passed|skipped)[a-z]+(?: [a-z]+)*(?P<rest>(?: \([^()]*\))?  (?P<name>.*))")
 """A failed test's line of feedback, such as `time limit (0 of 1)  pays`."""
@@ -41,7 +38,7 @@ def conceal_failures(result: AttemptResult) -> AttemptResult:
 
 
 def _is_secret(test: GradedTest) -> bool:
-    return test.hidden or test.message.startswith(_NO_DETAILS)
+    return test.hidden or test.message.startswith(NO_DETAILS)
 
 
 def _conceal_test(test: GradedTest) -> GradedTest:

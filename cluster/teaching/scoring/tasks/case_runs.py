@@ -9,12 +9,13 @@ from __future__ import annotations
 
 from msgspec.structs import replace
 
+from cluster.teaching.scoring.model.result_markers import NO_DETAILS
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
 from cluster.teaching.scoring.tasks.task import Task
 
-_NO_DETAILS = "there are no details, because its result differs without the files of hidden tests"
+_NO_DETAILS = f"{NO_DETAILS} the files of hidden tests"
 
 
 def run_cases(visible: Task, complete: Task) -> Rounds[ProgramOutcome]:

@@ -117,11 +117,10 @@ def test_each_verdict_has_its_status_and_text(
     assert gateway.observer.responses == [("/compileandrun", status)]
 
 
-def test_every_verdict_and_reason_has_a_status() -> None:
-    """A new verdict or reason must be given a status before it can be sent to a client."""
-    from cluster.gateway.routes.responses import STATUS_OF_REASON, STATUS_OF_VERDICT
+def test_every_reason_has_a_status() -> None:
+    """A new reason must be given a status before it can be sent to a client."""
+    from cluster.gateway.routes.responses import STATUS_OF_REASON
 
-    assert set(STATUS_OF_VERDICT) == set(Verdict)
     assert set(STATUS_OF_REASON) == set(RefusalReason)
 
 

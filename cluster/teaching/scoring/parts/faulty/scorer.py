@@ -68,6 +68,7 @@ _WRONG = {
     Verdict.ABORTED: "has an assumption that does not hold with the solution",
     Verdict.SKIPPED: "is disabled",
 }
+"""Why a test does not count, for each verdict of a test that has run or is disabled, and has not passed."""
 _UNNAMED = "Some tests do not count: they are disabled, too slow or do not compile, or an assumption fails"
 _INVOCATION = re.compile(r"\[(\d{1,4})\] ")
 _PLAIN_ERROR = re.compile(
@@ -274,8 +275,10 @@ def _describe_reason(reason: Reason, suite: Suite) -> Finding:
 
 
 def _describe_wrong(test: UnitResult | None, *, is_terse: bool) -> str:
-    if test is None or test.verdict not in _WRONG:
+    if test is None or test.verdict == Verdict.NOT_RUN:
         return "does not count: JUnit did not run it"
+    if test.verdict not in _WRONG:  # a later release's verdict
+        return f"does not count: its verdict with the solution is `{test.verdict}`"
     number = None if is_terse else _INVOCATION.match(test.message)
     invocation = f" (invocation {number[1]})" if number else ""
     return f"does not count: it {_WRONG[test.verdict]}{invocation}"

@@ -9,7 +9,7 @@ import msgspec
 import pytest
 
 from cluster.gateway.compat.jobe.routes import BASE
-from cluster.gateway.compat.jobe.translate import OUTCOMES, limits_of
+from cluster.gateway.compat.jobe.translate import limits_of
 from cluster.limits import HIGHEST, MIB, Limits
 from cluster.wire.jobs import (
     MAIN_CLASS_ADVICE,
@@ -170,10 +170,6 @@ def test_every_ending_has_its_outcome(
     assert (told["outcome"], told["stdout"], told["stderr"]) == (outcome, stdout, stderr)
     assert told["run_id"] == JOB
     assert bool(told["cmpinfo"]) == (outcome == 11)
-
-
-def test_every_verdict_has_an_outcome() -> None:
-    assert set(OUTCOMES) == set(Verdict)
 
 
 def test_a_compile_error_brings_the_compilers_words(gateway: Gateway) -> None:

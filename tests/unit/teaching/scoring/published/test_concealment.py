@@ -2,10 +2,11 @@
 
 import pytest
 
+from cluster.teaching.scoring.model.result_markers import NO_DETAILS, STUBBED
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.teaching.scoring.points.dialogs import SCREEN_NOTES
 from cluster.teaching.scoring.points.grades import Grade, Test
-from cluster.teaching.scoring.points.scorer import STUBBED
 from cluster.teaching.scoring.points.verdicts import choose_details
 from cluster.teaching.scoring.published.concealment import conceal_failures
 from cluster.teaching.scoring.published.results import describe_grade
@@ -54,3 +55,12 @@ def test_visible_failures_and_their_notes_stay():
         (STUB_NOTE,),
     )
     assert "error (0 of 1)  a" in result.feedback
+
+
+def test_the_phrases_that_stored_results_contain_never_change():
+    assert NO_DETAILS == "there are no details, because its result differs without"
+    assert STUBBED == "the tests are protected, and those that reach this code fail"
+    assert SCREEN_NOTES == (
+        "the tests answer JOptionPane's dialogs only in a program without other windows or components",
+        "the tests have no dialogs or windows: read from System.in, and print to System.out",
+    )
