@@ -151,6 +151,7 @@ class Term:
         self.ids = [f"m{number}" for number in range(size)]
         self.variables = {"number": 1}
         trips.counts = Counter()
+        world.service.queue.stop()  # or else the claims of a woken queue would count as a request's trips
 
     def ask(self, method, route, body=None, *, has_preview=False):
         """Count a request. A preview must use no lane that writes."""
