@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from statistics import fmean
 
 from cluster.teaching.scoring.model.problem import Aggregation, Code, ContestProblem, Group, Judgement, Member
-from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, OF_UNIT_TESTS, Verdict
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, KNOWN, OF_UNIT_TESTS, Verdict
 from cluster.teaching.scoring.points.responses import CaseResult
 
 _CODES = {
@@ -37,7 +37,7 @@ class _JudgeError(Exception):
 
 def code_of(verdict: Verdict) -> Code:
     """Translate the verdict of a run. A later release's verdict is a judge's error, which gives no score."""
-    return _CODES[verdict] if verdict.is_known else Code.JE
+    return _CODES[verdict] if verdict in KNOWN else Code.JE
 
 
 def judge(problem: ContestProblem, runs: Sequence[CaseResult]) -> Judgement:

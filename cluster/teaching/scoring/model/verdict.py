@@ -41,15 +41,12 @@ class Verdict(enum.StrEnum):
         unknown._name_ = unknown._value_ = value
         return unknown
 
-    @property
-    def is_known(self) -> bool:
-        """Whether this release has the verdict. Each table of verdicts has a row for every known one."""
-        return type(self).__members__.get(self.name) is self
-
     def __reduce_ex__(self, _protocol: object) -> tuple[type[Verdict], tuple[str]]:
         return Verdict, (self.value,)  # Python 3.11 may pickle by name, and an unknown verdict is no member
 
 
+KNOWN = frozenset(Verdict)
+"""The verdicts of this release. A table of verdicts must have a row for each."""
 PASSED = frozenset({Verdict.OK, Verdict.PASSED})
 LIMIT_VERDICTS = frozenset({Verdict.TIME_LIMIT, Verdict.MEMORY_LIMIT, Verdict.OUTPUT_LIMIT})
 OF_UNIT_TESTS = frozenset(
