@@ -112,11 +112,11 @@ _KeywordChanges = _derive_changes(Asked, RULE_NAMES[_POSITIONAL_RULES:], kw_only
 _Changes: Any = _derive_changes(_KeywordChanges, RULE_NAMES[:_POSITIONAL_RULES], kw_only=False)
 
 
-class RulesAsked(_Changes, frozen=True):  # type: ignore[misc, call-arg]  # mypy can't see a derived base
+class RulesAsked(_Changes):  # type: ignore[misc]  # mypy can't see a derived base
     """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone."""
 
 
-class RulesChange(RulesAsked, frozen=True):
+class RulesChange(RulesAsked):
     """Changes to the `Rules` of an exercise. Those that are left out stay. Times need a zone.
 
     Attributes:

@@ -78,7 +78,7 @@ class Task(msgspec.Struct, frozen=True):
     unprotected: bool = False
 
 
-class CourseRulesAsked(RulesChange, frozen=True):
+class CourseRulesAsked(RulesChange):
     """Changes to the rules of an exercise in one course. `practice` is refused: it belongs to no course.
 
     Attributes:
