@@ -28,7 +28,7 @@ _STEM = "\u2502 "
 
 def has_failed(test: UnitTest) -> bool:
     """Whether a test lets the launcher exit with 1."""
-    return test.verdict not in _MARKS
+    return _MARKS[test.verdict] == _FAILED
 
 
 def console_text(tests: Sequence[UnitTest], seconds: float) -> str:
