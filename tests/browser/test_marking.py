@@ -200,6 +200,27 @@ def test_a_marker_loses_nothing_and_is_told_of_another_marker_and_another_attemp
     page.wait_for("#advice", "Manual points")
 
 
+@pytest.mark.lengthy
+def test_typed_points_are_not_saved_out_of_a_new_maximum(browser, url, folder):
+    group = create_exam(url, folder)
+    (folder / "assignment.yml").write_text(SETTINGS.replace("Design: 20, Style: 10", "Design: 25, Style: 5"))
+    version = group.client.prepare_exercise(folder)[0]
+    page = AuthorPage.start(browser, url)
+    page.click(group.name)
+    page.get("#rates button").click()
+    page.click("Mark")
+    wait_for_sheet(page, "Ann Lee")
+    page.press("20")
+    group.client.exercises.publish(group.client.exercises.get(group.exercise).name, version)
+    page.click("Save marks")
+    page.wait_for("#part-points", "of 25")
+    assert (page.value("#part-points input"), group.details("ann").student.marks) == ("", {})
+    page.wait_for("#marking [role=alert]", "Design 20 of 20")
+    page.type("#part-points input", "25")
+    page.click("Save marks")
+    page.until(lambda: group.details("ann").student.marks == {"Design": 25}, "the points are saved")
+
+
 def give_marks(group, student, *comments, **points):
     asked = MarksAsked(0, points, tuple(LineCommentAsked("Account.java", *each) for each in comments), "Max")
     group.client.exercises.mark(group.exercise, group.students[student].number, 1, asked)

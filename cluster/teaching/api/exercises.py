@@ -68,8 +68,8 @@ class Rules(msgspec.Struct, frozen=True):
         late_penalty: the percentage of its points that an attempt after the deadline loses.
         release: from this time on, students and platforms get sealed results and marks; null for not yet.
             It waits for the deadline and the late period unless `closed` is set, and for an extension.
-        closes: the time of `release`, present only if tests are sealed and there is no deadline. From then
-            on, no submission is accepted. It can't be set.
+        closes: from this time on, no submission is accepted. It can't be set. It is the time of `release` if
+            that ends an exam without a deadline, or the one in a student's `Adjustments`; otherwise absent.
     """
 
     practice: bool = False
@@ -146,7 +146,8 @@ class Publication(Asked, frozen=True):
         dry_run: respond as for the publication, with its warnings and changed grades, but store nothing.
         course_id: in place of `course`, a course that has the exercise already, such as a platform's.
         parts: the new name of parts that a person marks, by their old one; null confirms a removal. It is
-            needed only for a `ChangedPart` with `needs_answer`, which otherwise causes a 409.
+            needed only for a `ChangedPart` with `needs_answer`, which otherwise causes a 409. If the parts
+            and their order are unchanged, it moves only the marks of parts that the exercise no longer has.
         parts_version: `parts` is ignored unless this version is the newest, so that a repeated request does
             not swap two names back.
     """
@@ -244,7 +245,7 @@ class Exercise(msgspec.Struct, frozen=True):
         practice_credential: present if practice is on.
         id_column: the column of the class list that has the students' ids; empty if it is not known.
         outdated: the attempts that were graded with other tests than those of their course's version. Those
-            of archived courses do not count.
+            of archived courses and of dropped students do not count.
         default_version: the version of the students in no course, and of the practice link.
         warnings, changed_grades: the preview of a change or a publication; empty in other responses.
         public_url: the address with which its links begin; absent unless `gateway.public_url` is set.
@@ -369,6 +370,8 @@ class Adjustments(msgspec.Struct, frozen=True):
         attempts: the number in all, not in addition.
         points: manual points, which replace the grade. No penalty applies to them.
         is_extension: the deadline of the class applies whenever it is later than `deadline`.
+        closes: present if a course has adopted the student at this time, after their results were released.
+            No submission is accepted until you give the student a `deadline`.
     """
 
     deadline: datetime | None = None
@@ -376,6 +379,7 @@ class Adjustments(msgspec.Struct, frozen=True):
     points: float | None = None
     comment: str = ""
     is_extension: bool = False
+    closes: datetime | UnsetType = UNSET
 
 
 class Student(msgspec.Struct, frozen=True):

@@ -155,12 +155,15 @@ class MarksAsked(Asked, frozen=True):
         points: by the parts' names. Those that are left out stay, and null removes one.
         comments: replaces all comments.
         author: as in `AdjustmentsAsked`.
+        maximums: the `manual` of the `StudentDetails` that you have read, in its order. If a new version has
+            changed a part of `points` since, the response is 409.
     """
 
     revision: Annotated[int, Meta(ge=0)]
     points: dict[Name, Annotated[float, Meta(ge=0)] | None] | UnsetType = UNSET
     comments: Annotated[tuple[LineCommentAsked, ...], Meta(max_length=LINE_COMMENTS_MAX)] | UnsetType = UNSET
     author: Text | UnsetType = UNSET
+    maximums: dict[Name, float] | UnsetType = UNSET
 
 
 class MarkedAttempt(msgspec.Struct, frozen=True):

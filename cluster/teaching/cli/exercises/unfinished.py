@@ -50,6 +50,10 @@ def check_term(table: CourseTable) -> None:
     marked = find(lambda each: {*(each.outdated or ())} - {*(each.awaits_regrade or ())})
     print_warnings([_describe_marked(name, ids) for name, ids in marked])
     held = [_describe_held(name, ids) for name, ids in find(lambda each: each.awaits_regrade)]
+    unadopted = find(lambda each: each.unadopted)
+    if table.course.archived and (held or unadopted):
+        command = f"javacluster courses unarchive {shlex.quote(table.course.name)}"
+        print_warnings([f"Some work is still to adopt or to regrade. To finish it, run `{command}` first"])
     if doubtful := [f"{name}: {abbreviate(ids)}" for name, ids in find(lambda each: each.in_doubt)]:
         print_warnings([f"{_HELD.capitalize()}: {each}" for each in held])
         text = "these grades are in doubt, and empty: `exercises students` shows why"

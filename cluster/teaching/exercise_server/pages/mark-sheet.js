@@ -41,6 +41,7 @@ export class MarkSheet {
   #files;
   #viewer;
   #call;
+  #readParts;
   /** @type {(import("./forms.js").Field & {max: number})[]} */
   #fields = [];
   #parts = el("div", { id: "part-points" });
@@ -56,14 +57,16 @@ export class MarkSheet {
    * @param {Record<string, string>} parts.files
    * @param {import("./code-viewer.js").CodeViewer} parts.viewer
    * @param {(method: string, route: string, body?: object) => Promise<any>} parts.call below the attempt's path
+   * @param {() => Promise<Record<string, number>>} parts.readParts returns the current maximums, by name
    * @param {(goesOn: boolean) => void} parts.finish saves, and perhaps goes to the next student
    * @param {(texts: string[]) => void} parts.remember is called with the new comments after a save
    */
-  constructor({ title, files, viewer, call, finish, remember }) {
+  constructor({ title, files, viewer, call, readParts, finish, remember }) {
     this.#remember = remember;
     this.#files = files;
     this.#viewer = viewer;
     this.#call = call;
+    this.#readParts = readParts;
     this.box = new CommentBox(viewer, files, () => this.#report(() => this.#addComment()));
     this.#next = button(
       { class: "primary", title: "Ctrl+Enter" },
@@ -98,14 +101,18 @@ export class MarkSheet {
     this.#draw();
   }
 
-  /** A new version may rename the parts while the sheet is open. Typed points stay where the name stays.
+  /** A new version may change the parts while the sheet is open. Typed points stay only in an unchanged part.
    * @type {(marks: Marks | undefined, maximums: Record<string, number>) => void} */
   #showParts(marks, maximums) {
     const parts = Object.entries(maximums);
     this.#parts.hidden = this.#next.hidden = !parts.length;
     this.#submit.textContent = parts.length ? "Save marks" : "Save comments";
     if (JSON.stringify(parts) === JSON.stringify(this.#fields.map(({ name, max }) => [name, max]))) return;
-    const typed = new Map(this.#listChangedFields().map(({ name, control }) => [name, control.value]));
+    const changed = this.#listChangedFields();
+    const kept = this.#fields.filter(({ name, max }, at) => parts[at]?.[0] === name && parts[at][1] === max);
+    const typed = new Map(
+      changed.filter((each) => kept.includes(each)).map(({ name, control }) => [name, control.value]),
+    );
     if (marks?.revision === this.#saved?.revision) this.#saved = marks;
     this.#fields = parts.map(([name, max]) => {
       const field = numberField(name, name, null, { min: 0, max, decimals: true });
@@ -116,7 +123,9 @@ export class MarkSheet {
       el("label", {}, el("b", {}, name), control, `of ${formatPoints(max)}`),
     );
     this.#parts.replaceChildren(...labels);
-    const lost = [...typed].filter(([name]) => !Object.hasOwn(maximums, name)).map((each) => each.join(" "));
+    const lost = changed
+      .filter((each) => !kept.includes(each))
+      .map(({ name, control, max }) => `${name} ${control.value || "unmarked"} of ${formatPoints(max)}`);
     if (lost.length) this.#error.textContent = `The parts have changed. Not saved: ${lost.join(", ")}.`;
   }
 
@@ -149,7 +158,9 @@ export class MarkSheet {
       const points = Object.fromEntries(this.#listChangedFields().map(({ name, read }) => [name, read()]));
       const all = this.#listComments().map(({ file, line, text }) => ({ file, line, text }));
       const comments = this.#edits.size ? all : undefined;
-      const body = { revision: this.#saved?.revision ?? 0, points, comments, author: recallAuthor() };
+      const maximums = Object.fromEntries(this.#fields.map(({ name, max }) => [name, max]));
+      const revision = this.#saved?.revision ?? 0;
+      const body = { revision, points, maximums, comments, author: recallAuthor() };
       /** @type {MarkedAttempt} */
       const { marks, warnings } = await this.#call("PATCH", "/marks", body).catch((error) =>
         this.#merge(error),
@@ -168,6 +179,9 @@ export class MarkSheet {
     if (!hasStatus(refusal, 409)) throw refusal;
     /** @type {Attempt} */
     const { marks } = await this.#call("GET", "");
+    this.#showParts(marks, await this.#readParts());
+    this.#drawStatus();
+    if (this.#error.textContent) throw new Error(this.#error.textContent.replace(/\.$/, ""));
     if (!marks || marks.revision === this.#saved?.revision) throw refusal;
     this.#rebase(marks);
     this.#draw();

@@ -263,7 +263,8 @@ export class ReviewScreen {
   /** @type {(attempt: Attempt, details: StudentDetails) => void} */
   #openSheet({ number, submission, marks }, { student, manual = {} }) {
     const { gateway } = this.#page;
-    const path = `v1/exercises/${this.#place.exercise}/students/${student.number}/attempts/${number}`;
+    const studentPath = `v1/exercises/${this.#place.exercise}/students/${student.number}`;
+    const path = `${studentPath}/attempts/${number}`;
     const sheet =
       sheets.get(path) ??
       new MarkSheet({
@@ -271,6 +272,7 @@ export class ReviewScreen {
         files: submission?.files ?? {},
         viewer: this.#viewer,
         call: (method, route, body) => gateway.call(method, path + route, body),
+        readParts: async () => (await gateway.call("GET", studentPath)).manual ?? {},
         finish: (goesOn) => this.#finishMarking(goesOn),
         remember: (texts) => this.#comments?.add(texts),
       });

@@ -146,9 +146,10 @@ def _record(scope: Scope, students: Collection[int], description: str) -> None:
 
 
 def _read(scope: Scope) -> Rendering:
-    results = regrades.list_by_student(scope.execute, scope.selection)
-    shares = regrades.list_higher_shares(scope.execute, scope.selection)
-    found = read_standings(scope.execute, scope.exercise, scope.selection) if results or shares else []
+    """Dropped students are not shown. They are still regraded, in case they are readmitted."""
+    results = regrades.list_by_student(scope.execute, scope.listed)
+    shares = regrades.list_higher_shares(scope.execute, scope.listed)
+    found = read_standings(scope.execute, scope.exercise, scope.listed) if results or shares else []
     outdated_count = sum(
         attempts.count(scope.execute, each.selection, each.version.number)[1]
         for each in scope.list_changeable_cohorts()

@@ -65,7 +65,7 @@ from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, draw_id
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 from cluster.teaching.exercise_server.store.scratch import Extent
-from cluster.teaching.scoring.published.comparison import have_same_tests
+from cluster.teaching.scoring.published.comparison import digest_tests, have_same_tests
 from cluster.teaching.scoring.published.version import describe_task
 
 EXERCISE = f"{EXERCISES}/<exercise>"
@@ -90,7 +90,8 @@ class Publisher(Endpoints):
         except ConfigError as error:
             raise invalid("$.content", str(error)) from error
         first = ExerciseRecord(draw_id(), call.tenant, asked.name, loaded.summary, Rules())
-        new = NewVersion(first, content, await self._find_same_tests(call, asked.name, loaded))
+        digest = await call.offload(len(content), partial(digest_tests, loaded.version))
+        new = NewVersion(first, content, digest, await self._find_same_tests(call, asked.name, loaded))
 
         def store(source: Transaction, earlier: ExerciseRecord | None) -> Exercise:
             check_earlier(earlier)
@@ -120,7 +121,7 @@ class Publisher(Endpoints):
         return published
 
     async def _find_same_tests(self, call: TeacherCall, name: str, loaded: LoadedVersion) -> set[int]:
-        """Return the versions in use that give the same results as a new one."""
+        """Return the versions in use that give the same results as a new one, even if they have no digest."""
 
         def read(transaction: Transaction) -> set[tuple[str, int]]:
             record = transaction.find_named(name)

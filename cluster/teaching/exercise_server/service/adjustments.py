@@ -38,6 +38,8 @@ def adjust_student(scope: Scope, standing: Standing, asked: AdjustmentsAsked) ->
     if asked.deadline is not UNSET:
         is_declared = bool(asked.is_extension and asked.deadline and standing.class_rules.deadline)
         changes["is_extension"] = is_declared or extends_deadline(standing.class_rules, asked.deadline)
+    if asked.deadline and scope.now < asked.deadline.timestamp():
+        changes["closes"] = UNSET
     changed = attrs.evolve(student, adjustments=msgspec.structs.replace(student.adjustments, **changes))
     if asked.points is not UNSET:
         maximum = standing.version.points_max

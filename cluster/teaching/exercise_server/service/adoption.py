@@ -5,20 +5,29 @@ Only a teacher starts this: a student who repeats a course has the same id, and 
 
 from __future__ import annotations
 
+import math
+import shlex
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 import attrs
+from msgspec.structs import replace
 
+from cluster.api.times import convert_unix_time
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.api.class_changes import AffectedStudent, ClassChange
 from cluster.teaching.api.exercises import Adjustments, ChangedGrade
 from cluster.teaching.api.gradebook import COMMENT_MAX
-from cluster.teaching.exercise_server.service.outdated import prepare_regrade
+from cluster.teaching.exercise_server.service.outdated import accept_same_tests, prepare_regrade
 from cluster.teaching.exercise_server.service.part_changes import carry_marks
 from cluster.teaching.exercise_server.service.preview import Grades
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades
-from cluster.teaching.exercise_server.service.standings import resolve_version
+from cluster.teaching.exercise_server.service.standings import (
+    Standing,
+    find_release,
+    read_standings,
+    resolve_version,
+)
 from cluster.teaching.exercise_server.service.tally import Tally, describe_work
 from cluster.teaching.exercise_server.service.twins import Twins, find_twins
 from cluster.teaching.exercise_server.store import attempts, courses, exercises, merges, rosters
@@ -89,19 +98,26 @@ def adopt(
         both = Selection(exercise.id, students=tuple(row.id for each in found for row in each))
         record_grades(execute, exercise, both, _ADOPTED, now)  # applies a confirmed regrade first
         before = Grades.read(execute, exercise, both)
+        released = _list_released(read_standings(execute, exercise, both), found, now)
         numbers = merges.merge(execute, exercise.id, [(outside, member) for member, outside in found])
         parts = resolve_version(exercise, None).manual, resolve_version(exercise, offering).manual
         for member, outside in found:
             tally.add(member, work[outside.id])
             carried, lacking = carry_marks(outside, *parts)
             conflicts = _merge_adjustments(execute, member, carried, numbers)
-            conflicts += [f"the course has no part {each}, so its marks do not count" for each in lacking]
+            conflicts += map(_explain_lacking, lacking)
             if work[member.id].drafts and work[outside.id].drafts:
                 conflicts.append("only the newer of two drafts stays")
             if work[member.id].attempts and work[outside.id].attempts:
                 conflicts.append("the attempts of both links count, and get new numbers")
             warnings.extend(f"{exercise.name}, {member.external}: {each}" for each in conflicts)
+        if closed := _keep_closed(execute, read_standings(execute, exercise, selection), released, now):
+            warnings.append(
+                f"{exercise.name} stays closed for {abbreviate(closed)}, whose results were released. "
+                "To let such a student submit again, give them an own deadline"
+            )
         version = resolve_version(exercise, offering).number
+        accept_same_tests(execute, exercise, selection, version)
         prepare_regrade(engine, exercise.tenant, selection, version)
         record_grades(execute, exercise, selection, _ADOPTED.attribute(author), now)
         changed.extend(_list_changes(found, before, Grades.read(execute, exercise, selection)))
@@ -114,6 +130,42 @@ def adopt(
     if missing := sorted({*named} - {each.id for each in students}):
         warnings.append(f"No exercise of the course has a link outside it for {abbreviate(missing)}")
     return ClassChange(_describe(course, students), students, tuple(warnings), tuple(changed))
+
+
+def _has_results(standing: Standing, now: float) -> bool:
+    """Whether a student sees the released results of an exam."""
+    version = standing.version
+    release = standing.seal.tests if version.seal else find_release(standing.rules, standing.class_rules)
+    return version.is_exam and bool(standing.attempts) and release <= now
+
+
+def _list_released(standings: Sequence[Standing], found: Sequence[Twins], now: float) -> set[int]:
+    """Return the numbers that the students will have who see an exam's results with one of their links."""
+    rows = {each.student.id for each in standings if _has_results(each, now)}
+    return {outside.id for member, outside in found if not rows.isdisjoint((member.id, outside.id))}
+
+
+def _keep_closed(
+    execute: Execute, adopted: Sequence[Standing], released: Collection[int], now: float
+) -> list[str]:
+    """Close the exam for students who have seen results, and whose new rules reopen it. Return their ids."""
+    reopened = [
+        each.student for each in adopted if each.student.id in released and not _has_results(each, now)
+    ]
+    closes = convert_unix_time(math.floor(now))
+    exercises.write_all_adjustments(
+        execute,
+        [attrs.evolve(each, adjustments=replace(each.adjustments, closes=closes)) for each in reopened],
+    )
+    return [each.external for each in reopened]
+
+
+def _explain_lacking(part: str) -> str:
+    option = shlex.quote(f"{part}=NEW")
+    return (
+        f"the course has no part {part}, so its marks do not count. "
+        f"If it was renamed, publish with --part {option} after the adoption"
+    )
 
 
 def _list_changes(found: Sequence[Twins], before: Grades, after: Grades) -> Iterator[ChangedGrade]:

@@ -40,7 +40,7 @@ def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked)
 
     Raises:
         HttpProblem: 404, there is no such attempt; 409, the course is archived, the attempt is pending, or
-            someone else has saved marks; 413, a limit is exceeded; 422, a value is invalid.
+            someone has saved marks or changed the parts; 413, a limit is exceeded; 422, a value is invalid.
     """
     student = standing.student
     refuse_archived(standing.course)
@@ -48,6 +48,7 @@ def save_marks(scope: Scope, standing: Standing, number: int, asked: MarksAsked)
         raise NotFound("there is no such student or attempt")
     if stored.summary.status == "pending":
         raise Conflict("this attempt is still being graded: mark it afterwards")
+    _check_shown_parts(asked, standing.version.manual)
     author = scope.call.name_author(asked.author or "")
     time = convert_unix_time(scope.now)
     earlier = student.marks.get(number) or Marks({}, {}, (), 0, author, time)
@@ -114,6 +115,25 @@ def _describe(part: str, before: float | None, after: float | None) -> str:
         return f"{part} {formatting.number(after or 0)}"
     outcome = "removed" if after is None else f"to {formatting.number(after)}"
     return f"{part} {formatting.number(before)} {outcome}"
+
+
+def _check_shown_parts(asked: MarksAsked, parts: Mapping[str, float]) -> None:
+    """Refuse points that the marker has given out of another maximum, or to a part that had this name."""
+    if asked.maximums is UNSET:
+        return
+    for name in asked.points or ():
+        if _identify_part(name, asked.maximums) != _identify_part(name, parts):
+            text = f"a new version has changed the part {name}: read the parts again before you save"
+            raise Conflict(text, path="$.maximums")
+
+
+def _identify_part(name: str, parts: Mapping[str, float]) -> tuple[float | None, int | None]:
+    """Return a part's maximum and position. Only the position shows that equal parts have swapped names.
+
+    JavaScript reorders the keys of an object that are numbers, so such names have no position.
+    """
+    positions = {each: at for at, each in enumerate(each for each in parts if not each.isdecimal())}
+    return parts.get(name), positions.get(name)
 
 
 def _list_changes(shown: Marks, asked: MarksAsked, parts: dict[str, float]) -> dict[str, float | None]:

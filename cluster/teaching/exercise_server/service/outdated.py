@@ -8,8 +8,8 @@ from enum import Enum, auto
 
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.exercise_server.service.standings import Standing
-from cluster.teaching.exercise_server.store import outdated, regrades
-from cluster.teaching.exercise_server.store.exercises import Selection
+from cluster.teaching.exercise_server.store import attempts, outdated, regrades
+from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
 from cluster.teaching.scoring.gradebook.grades import list_decisive
 
 
@@ -20,6 +20,12 @@ class Outdated(Enum):
     """Tables and exports show it with a remark."""
     HELD = auto()
     """Exports leave it empty, until the teacher applies the regrade or keeps the old points."""
+
+
+def accept_same_tests(execute: Execute, exercise: ExerciseRecord, selection: Selection, version: int) -> None:
+    """Let the results of all versions with the same tests stand for the version that some students get."""
+    for other in exercise.list_same_tests(version):
+        attempts.carry_over(execute, selection, other, version)
 
 
 def prepare_regrade(engine: Engine, tenant: str, selection: Selection, version: int) -> None:
@@ -56,5 +62,4 @@ def judge(standing: Standing, is_held: Mapping[int, bool]) -> Outdated | None:
         return None
     if not (decisive := list_decisive(standing.rivals, standing.rules, is_held)):
         return None
-    is_archived = standing.course and standing.course.is_archived  # nobody can regrade it
-    return Outdated.HELD if any(is_held[each] for each in decisive) and not is_archived else Outdated.MARKED
+    return Outdated.HELD if any(is_held[each] for each in decisive) else Outdated.MARKED

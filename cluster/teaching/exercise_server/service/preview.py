@@ -150,22 +150,24 @@ def describe_change(scope: Scope, before: Snapshot | None, course: str, rules: C
     cohorts = [
         each for each in after.grades.cohorts.values() if course in {"", each.course and each.course.id}
     ]
-    if "release" in rules and not any(each.version.needs_release for each in cohorts):
+    if "release" in rules and not any(each.version.needs_release or each.version.is_exam for each in cohorts):
         text = "this exercise shows its results at once: publish it with `sealed: true` in assignment.yml"
         raise invalid("$.release", text)
     link = scope.call.link
     described = _hide_other_courses(after.exercise, course) if link and link.course else after.exercise
     now = datetime.fromtimestamp(scope.now, UTC)
     change = ExerciseChange(before.exercise if before else None, described, course, rules, now)
+    changed_grades = after.grades.list_changes(before.grades) if before else ()
     return msgspec.structs.replace(
         scope.describe(),
         warnings=(
             *list_change_warnings(change),
             *_check_held(scope.execute, before, after),
+            *_check_cleared(before, after, changed_grades),
             *_check_own_rules(after.grades, course, rules),
             *_check_twins(before, after, course),
         ),
-        changed_grades=after.grades.list_changes(before.grades) if before else (),
+        changed_grades=changed_grades,
     )
 
 
@@ -190,6 +192,20 @@ def _check_held(execute: Execute, before: Snapshot | None, after: Snapshot) -> I
         yield (
             "The gateway prepares the regrade. Exports leave out the grades that it can change, "
             "until you apply it or keep the old points"
+        )
+
+
+def _check_cleared(
+    before: Snapshot | None, after: Snapshot, changes: Sequence[ChangedGrade]
+) -> Iterator[str]:
+    """Warn if a new version takes grades away, which it does by adding a part that nobody has marked."""
+    if before is None or before.exercise.version == after.exercise.version:
+        return
+    if cleared := {each.number for each in changes if each.after is None}:
+        has_platform = any(each.platform for each in after.grades.students if each.id in cleared)
+        yield (
+            f"There is no grade for {pluralize(len(cleared), 'student')} until the new parts are marked"
+            + (". Released grades are cleared on the learning platform meanwhile" if has_platform else "")
         )
 
 

@@ -24,10 +24,10 @@ from msgspec import UNSET
 from cluster.gateway.problems import invalid
 from cluster.gateway.store.engine import Engine, Execute
 from cluster.teaching.api.exercises import Publication, Rules, RulesAsked
-from cluster.teaching.exercise_server.service.outdated import prepare_regrade
+from cluster.teaching.exercise_server.service.outdated import accept_same_tests, prepare_regrade
 from cluster.teaching.exercise_server.service.part_changes import PartChanges, move_marks
 from cluster.teaching.exercise_server.service.problems import QuotaFull, refuse_archived
-from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, record_grades
+from cluster.teaching.exercise_server.service.recorder import RULES_CHANGED, Reason, record_grades
 from cluster.teaching.exercise_server.service.rules import (
     begin_own_rules,
     change_own_rules,
@@ -35,10 +35,13 @@ from cluster.teaching.exercise_server.service.rules import (
     list_overrides,
 )
 from cluster.teaching.exercise_server.service.standings import Cohort, read_cohorts
-from cluster.teaching.exercise_server.store import attempts, courses, exercises, regrades
+from cluster.teaching.exercise_server.store import courses, exercises, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.scratch import Extent
+
+_DIGESTS_MAX = 20
+"""Earlier versions whose digests an exercise keeps. Each request of a student reads them."""
 
 
 @attrs.frozen
@@ -47,11 +50,13 @@ class NewVersion:
 
     Attributes:
         exercise: the exercise with this version, if it is new.
+        digest: see `digest_tests`.
         same_tests: the numbers of stored versions that give the same results.
     """
 
     exercise: ExerciseRecord
     content: bytes
+    digest: str
     same_tests: Collection[int]
 
 
@@ -74,7 +79,7 @@ def store_publication(
             422, the rules are invalid.
     """
     execute = engine.execute
-    exercise = _number_version(earlier, new.exercise)
+    exercise = _remember_tests(_number_version(earlier, new.exercise), new)
     course = _find_course(execute, exercise, asked)
     refuse_archived(course)
     offering = courses.find_offering(execute, course, exercise.id) if course else None
@@ -93,13 +98,15 @@ def store_publication(
         _pin(execute, cohort, cohort.version if keeps_version else None)
         if not keeps_version:
             recipients.append(cohort)
+    if any(each.rules.closes and each.rules.closes.timestamp() <= now for each in recipients):
+        exercise = attrs.evolve(exercise, newest=msgspec.structs.replace(exercise.newest, was_sealed=True))
     part_changes = move_marks(execute, recipients, exercise.newest, asked)
     if not exercises.add_version(engine, attrs.evolve(exercise, rules=rules), new.content):
         raise QuotaFull
     for cohort in recipients:
         old, version = cohort.version.number, exercise.newest.number
-        if old in new.same_tests:
-            attempts.carry_over(execute, cohort.selection, old, version)
+        accept_same_tests(execute, exercise, cohort.selection, version)
+        if old in exercise.list_same_tests(version):
             regrades.carry_over(execute, cohort.selection, old, version)
         else:
             prepare_regrade(engine, exercise.tenant, cohort.selection, version)
@@ -110,6 +117,8 @@ def store_publication(
         offering = offering or courses.offer(execute, course, exercise.id)
         courses.set_own_rules(execute, offering, own_rules)
     stored = exercises.find(execute, exercise.id) or exercise  # with its new rules and pin
+    for selection, description in part_changes.descriptions.items():
+        record_grades(execute, stored, selection, Reason("rules", description), now)
     record_grades(execute, stored, Selection(stored.id), RULES_CHANGED, now)
     return stored, course, part_changes
 
@@ -121,6 +130,13 @@ def _number_version(earlier: ExerciseRecord | None, first: ExerciseRecord) -> Ex
     return attrs.evolve(
         earlier, newest=msgspec.structs.replace(first.newest, number=earlier.newest.number + 1)
     )
+
+
+def _remember_tests(exercise: ExerciseRecord, new: NewVersion) -> ExerciseRecord:
+    """Return the exercise with the digest of its newest version, in place of the oldest one."""
+    same = dict.fromkeys((*new.same_tests, exercise.newest.number), new.digest)
+    others = sorted(each for each in exercise.test_digests.items() if each[0] not in same)
+    return attrs.evolve(exercise, test_digests=dict(others[-_DIGESTS_MAX:]) | same)
 
 
 def _divide_rules(

@@ -36,9 +36,9 @@ def override_rules(rules: Rules, asked: RulesAsked) -> Rules:
     return msgspec.structs.replace(rules, **list_overrides(asked))
 
 
-def close_at_release(rules: Rules, *, is_sealed: bool) -> Rules:
+def close_at_release(rules: Rules, *, is_exam: bool) -> Rules:
     """Return the rules of a class with `closes`: an exam without a deadline ends when it is released."""
-    closes = rules.release if is_sealed and rules.deadline is None else None
+    closes = rules.release if is_exam and rules.deadline is None else None
     return msgspec.structs.replace(rules, closes=closes or UNSET)
 
 
@@ -61,7 +61,7 @@ def adjust_rules(rules: Rules, own: Adjustments) -> Rules:
         deadline = rules.deadline and max(rules.deadline, own.deadline)
         if rules.closes and rules.closes < own.deadline:
             deadline = own.deadline
-    closes = UNSET if deadline else rules.closes
+    closes = own.closes or (UNSET if deadline else rules.closes)
     attempts = own.attempts or rules.attempts
     return msgspec.structs.replace(rules, deadline=deadline, attempts=attempts, closes=closes)
 
@@ -157,7 +157,7 @@ def explain_refusal(
         event = "the deadline was" if rules.end == rules.deadline else "the period for late work ended"
         return f"{event} at {format_time(rules.end)}"
     if rules.closes and rules.closes.timestamp() <= now:
-        return f"this exercise ended when its results were released, at {format_time(rules.closes)}"
+        return f"this exercise ended at {format_time(rules.closes)}, because its results were released"
     if count_left(rules, attempts) == 0 or len(attempts) >= ATTEMPTS_MAX:
         return used_up
     return ""

@@ -123,7 +123,7 @@ class Standing:
 def resolve_class_rules(exercise: ExerciseRecord, offering: Offering | None) -> Rules:
     """Return the rules of an exercise in a course, or outside of any."""
     rules = override_rules(exercise.rules, offering.own_rules) if offering else exercise.rules
-    return close_at_release(rules, is_sealed=bool(resolve_version(exercise, offering).seal))
+    return close_at_release(rules, is_exam=resolve_version(exercise, offering).is_exam)
 
 
 def resolve_version(exercise: ExerciseRecord, offering: Offering | None) -> VersionRecord:
@@ -160,10 +160,15 @@ def find_seal(cohort: Cohort, rules: Rules) -> Seal:
     version = cohort.version
     if not version.needs_release:
         return Seal()
-    release = _to_unix(find_release_time(rules, cohort.rules))
+    release = find_release(rules, cohort.rules)
     due = max(_to_unix(rules.end), _to_unix(cohort.rules.end))
     tests = {"": -math.inf, AFTER_DUE_DATE: min(due, release)}.get(version.seal, release)
     return Seal(due, tests, release if version.manual else tests)
+
+
+def find_release(rules: Rules, class_rules: Rules) -> float:
+    """Return the Unix time of the release for a student with these rules; infinite if there is none."""
+    return _to_unix(find_release_time(rules, class_rules))
 
 
 def _to_unix(time: datetime | None) -> float:

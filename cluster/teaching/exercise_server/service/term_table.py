@@ -39,9 +39,7 @@ def read_states(
     states = _read_outdated(execute, course, offered)
     columns = []
     for exercise, inside, outside in zip(offered, with_work[::2], with_work[1::2], strict=True):
-        twins = (
-            read_twins(execute, exercise.id, course, members) if outside and not course.is_archived else []
-        )
+        twins = read_twins(execute, exercise.id, course, members) if outside else []
         adoptable = {each.member.external for each in twins if each.outside.external in outside}
         columns.append(ColumnStates(states[exercise.id], inside, adoptable))
     return columns

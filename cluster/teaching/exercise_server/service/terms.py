@@ -112,7 +112,10 @@ def _copy_rules(
         if isinstance(time := getattr(rules, name), datetime)
     }
     shifted = change_rules(msgspec.structs.replace(rules, closed=False, **times), RulesAsked())
+    # A release belongs to the term's schedule only with a deadline. Without one, it has ended this class.
     sealed_again = list_overrides(begin_own_rules(shifted, now))
+    if rules.deadline is None:
+        sealed_again |= list_overrides(begin_own_rules(rules, now))
     return RulesAsked(**_list_differences(exercise.rules, shifted) | times | sealed_again)
 
 

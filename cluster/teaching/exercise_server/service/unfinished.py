@@ -12,7 +12,7 @@ from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.adoption import count_adoptable
 from cluster.teaching.exercise_server.service.rules import adjust_rules, extends_deadline
 from cluster.teaching.exercise_server.service.standings import Cohort, find_seal
-from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, regrades
+from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, outdated, regrades
 from cluster.teaching.exercise_server.store.courses import CourseRecord
 from cluster.teaching.exercise_server.store.exercises import StudentRecord
 
@@ -26,7 +26,9 @@ def list_unfinished(execute: Execute, course: CourseRecord, now: float) -> tuple
     )
     if adoptable := count_adoptable(execute, course):
         students = pluralize(adoptable, "student")
-        warnings += (f"archiving leaves out what {students} did with links from outside the course",)
+        warnings += (
+            f"exports lack what {students} did with links from outside the course: adopt them first",
+        )
     return warnings
 
 
@@ -34,11 +36,13 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
     selection = attrs.evolve(cohort.selection, without_dropped=True)
     students = exercises.select_students(execute, selection)
     regraded = regrades.list_by_student(execute, selection)
-    _total, outdated = attempts.count(execute, selection, cohort.version.number)
+    by_student = outdated.list_by_student(execute, [(selection, cohort.version.number)])
     if found := [each for each in students if each.id in regraded]:
         yield f"archiving discards the unconfirmed regrade of {_name(found)}"
-    if outdated:
-        yield f"archiving keeps the points that older tests gave to {pluralize(outdated, 'attempt')}"
+    if found := [each for each in students if any(by_student.get(each.id, {}).values())]:
+        yield f"exports may lack the grades of {_name(found)}: regrade first, or keep the old points"
+    elif count := sum(map(len, by_student.values())):
+        yield f"archiving keeps the points that older tests gave to {pluralize(count, 'attempt')}"
     if withheld := exercises.count_students(execute, selection, attempts.IS_WITHHELD):
         yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"
     if unmarked := exercises.count_students(execute, selection, attempts.IS_UNMARKED):

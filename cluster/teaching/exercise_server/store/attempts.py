@@ -210,8 +210,12 @@ def list_by_student(execute: Execute, selection: Selection) -> dict[int, list[At
 
 
 def count(execute: Execute, selection: Selection, version: int) -> tuple[int, int]:
-    """Return the number of some students' attempts, and of those with other tests than a version's."""
-    counts = "count(*), count(CASE WHEN ? NOT IN (version, valid_version) THEN 1 END)"
+    """Return the number of some students' attempts, and of those with other tests than a version's.
+
+    The second number leaves out dropped students, as tables and exports do.
+    """
+    is_listed = f"students.revoked <> {exercises.Admission.DROPPED:d}"
+    counts = f"count(*), count(CASE WHEN ? NOT IN (version, valid_version) AND {is_listed} THEN 1 END)"
     query = f"SELECT {counts} FROM {OF_STUDENTS} WHERE {{}}"  # noqa: S608 (constants)
     total, outdated = selection.execute(execute, query, version).fetchone()
     return total, outdated

@@ -75,6 +75,7 @@ class VersionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
         manual: the maximums of the parts that a person marks. `points_max` includes them.
         seal: see `Rubric.seal`.
         is_weighted: `out_of` and `manual` together fix the tests' share of the grade.
+        was_sealed: it has replaced a version whose release had closed an exam, which must stay closed.
     """
 
     number: int
@@ -84,6 +85,12 @@ class VersionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     manual: dict[str, float] = {}
     seal: str = ""
     is_weighted: bool = False
+    was_sealed: bool = False
+
+    @property
+    def is_exam(self) -> bool:
+        """Whether a release closes the exercise for a class without a deadline."""
+        return bool(self.seal) or self.was_sealed
 
     @property
     def needs_release(self) -> bool:
@@ -96,6 +103,8 @@ class _BesideRules(msgspec.Struct, frozen=True, omit_defaults=True):
     manual: dict[str, float] = {}
     seal: str = ""
     is_weighted: bool = False
+    was_sealed: bool = False
+    test_digests: dict[int, str] = {}
 
 
 class _BesideAdjustments(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -111,7 +120,11 @@ def _encode_together(main: msgspec.Struct, further: msgspec.Struct) -> bytes:
 
 @attrs.frozen
 class ExerciseRecord:
-    """An exercise. The students in no course and the practice link keep the version `pinned`, if any."""
+    """An exercise. The students in no course and the practice link keep the version `pinned`, if any.
+
+    Attributes:
+        test_digests: the `digest_tests` of recent versions by their numbers, also of deleted ones.
+    """
 
     id: str
     tenant: str
@@ -120,6 +133,12 @@ class ExerciseRecord:
     rules: Rules
     id_column: str = ""
     pinned: VersionRecord | None = None
+    test_digests: Mapping[int, str] = attrs.field(factory=dict, hash=False)
+
+    def list_same_tests(self, version: int) -> list[int]:
+        """Return the other versions that are known to give the same results as this one."""
+        digest = self.test_digests.get(version)
+        return [number for number, each in self.test_digests.items() if each == digest and number != version]
 
 
 @attrs.frozen
@@ -264,7 +283,9 @@ def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     version = record.newest
     execute(f"DELETE FROM versions WHERE {unused}", (record.id,))  # noqa: S608 (constants)
     columns = version.title, version.number, version.points_max, int(version.protected)
-    further = _BesideRules(version.manual, version.seal, version.is_weighted)
+    further = _BesideRules(
+        version.manual, version.seal, version.is_weighted, version.was_sealed, dict(record.test_digests)
+    )
     execute(
         f"INSERT INTO exercises ({_COLUMNS}, size) VALUES (?, ?, ?, ?, ?, ?, ?, ?, 0)"  # noqa: S608 (constants)
         " ON CONFLICT (id) DO UPDATE SET title = excluded.title, version = excluded.version,"
@@ -497,10 +518,11 @@ def _select(execute: Execute, condition: str, *values: object) -> list[ExerciseR
     records = []
     for row in execute(query, values).fetchall():
         exercise, tenant, name, title, number, points_max, protected, rules, id_column, pinned = row
-        further = msgspec.structs.astuple(msgspec.json.decode(rules, type=_BesideRules))
+        *further, digests = msgspec.structs.astuple(msgspec.json.decode(rules, type=_BesideRules))
         newest = VersionRecord(number, title, points_max, bool(protected), *further)
         decoded = msgspec.json.decode(rules, type=Rules)
-        records.append(ExerciseRecord(exercise, tenant, name, newest, decoded, id_column, decode_pin(pinned)))
+        kept = decode_pin(pinned)
+        records.append(ExerciseRecord(exercise, tenant, name, newest, decoded, id_column, kept, digests))
     return records
 
 

@@ -2,15 +2,26 @@
 
 from __future__ import annotations
 
+import hashlib
+
 import attrs
 
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.published.version import Version
+from cluster.teaching.scoring.published.version import Version, encode_version
 
 
 def have_same_tests(one: Version, other: Version) -> bool:
     """Whether two versions differ only in what can't change the points of an attempt's tests."""
     return one.points_max == other.points_max and _strip(one.rubric) == _strip(other.rubric)
+
+
+def digest_tests(version: Version) -> str:
+    """Return a text that only versions with the same tests share, and that outlasts the version's content.
+
+    Another release may encode the same tests differently, which only causes a needless regrade.
+    """
+    stripped = Version(_strip(version.rubric), "", (), version.points_max)
+    return hashlib.sha256(encode_version(stripped)).hexdigest()[:32]
 
 
 def _strip(rubric: Rubric) -> Rubric:

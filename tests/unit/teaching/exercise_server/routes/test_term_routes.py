@@ -151,7 +151,7 @@ def test_dry_run_of_archiving_lists_a_regrade_and_keeps_it(world, winter):
     world.work()
     assert preview_archiving(winter) == [
         "twice: archiving discards the unconfirmed regrade of 1 student (a)",
-        "twice: archiving keeps the points that older tests gave to 1 attempt",
+        "twice: exports may lack the grades of 1 student (a): regrade first, or keep the old points",
     ]
     assert not winter.read_table()["course"]["archived"]
     assert world.ask("GET", "/regrade")["state"] == "ready"

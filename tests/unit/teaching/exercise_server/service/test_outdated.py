@@ -169,11 +169,11 @@ def test_each_course_is_decided_separately(world, ann):
     assert (read(world, "ann"), read(world, "bo")) == ((3, WAITING, None), (3, FINAL, 3))
 
 
-def test_archiving_leaves_the_mark_and_no_later_version_holds_the_course(world, ann):
+def test_archiving_leaves_the_hold_and_no_later_version_regrades_the_course(world, ann):
     course = f"/v1/courses/{world.publish()['courses'][0]['id']}"
     assert world.ask("PATCH", course, {"archived": True})["warnings"]
     world.publish()
-    assert (world.ask("GET", "/regrade")["state"], read(world, "ann")) == ("none", (3, MARKED, 3))
+    assert (world.ask("GET", "/regrade")["state"], read(world, "ann")) == ("none", (3, WAITING, None))
     world.ask("PATCH", course, {"archived": False})
     assert read(world, "ann") == (3, WAITING, None)
 
