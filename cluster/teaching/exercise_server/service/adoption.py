@@ -228,6 +228,7 @@ def _merge_adjustments(
         points=graded.adjustments.points,
         comment=comment,
         is_extension=extended.is_extension,
+        closes=own.closes,
     )
     marks = {numbers[row.id, at]: each for row in (outside, member) for at, each in row.marks.items()}
     if adjustments != earlier or marks:

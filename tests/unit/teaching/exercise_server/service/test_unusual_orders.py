@@ -163,8 +163,10 @@ def test_adoption_does_not_reopen_an_exam_for_a_student_who_has_results(world, h
     links = (world.first, course.first, course.second)
     assert [world.hand_in(each, "v3=4") for each in links] == [403, 403, 202]
     world.adjust(world.first, comment="Well done", attempts=5)
+    newest_link = next(each["credential"] for each in world.enrol("s1") if not each["course"])
+    assert course.change("adopt")["students"]
     assert world.hand_in(world.first, "v3=4") == 403
-    world.adjust(world.first, deadline=world.format_time(DAY))
+    world.adjust(newest_link, deadline=world.format_time(DAY))
     assert world.hand_in(world.first, "v3=4") == 202
 
 
