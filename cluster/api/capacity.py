@@ -24,7 +24,7 @@ def find_shortfalls(
         input_bytes: size of the largest input.
         upload_bytes: size of all uploads that are needed at the same time.
     """
-    maximum = runtimes.limits_max or runtimes.limits
+    maximum = runtimes.limits_max
     request = runtimes.request
     needs: list[tuple[str, float, float, str]] = []
     for name, value in limits.items():

@@ -1080,7 +1080,7 @@ class Runtimes(msgspec.Struct, frozen=True):
     runtimes: tuple[Runtime, ...]
     limits: LimitsInfo
     request: RequestLimits
-    limits_max: LimitsInfo | None = None
+    limits_max: LimitsInfo
     default_java: int | None = None
     libraries: tuple[LibraryInfo, ...] = ()
     share_jvm: bool = False

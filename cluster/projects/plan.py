@@ -106,7 +106,7 @@ def plan_limits(
         configured: the names of the limits that the user sets, which the build does not change.
     """
     default = runtimes.limits
-    maximum = runtimes.limits_max or runtimes.limits
+    maximum = runtimes.limits_max
     limits = {name: max(value, getattr(default, name)) for name, value in (minimum or {}).items()}
     if build.memory_bytes and "memory_bytes" not in configured:
         limits["memory_bytes"] = max(build.memory_bytes, MEMORY_MIN)

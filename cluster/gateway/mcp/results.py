@@ -149,7 +149,7 @@ def _test(test: UnitTestResult, sources: Mapping[str, str], *, shows_passed_outp
 
 def format_environment(runtimes: Runtimes) -> Environment:
     """Return the result of `java_environment`."""
-    maximum = runtimes.limits_max or runtimes.limits
+    maximum = runtimes.limits_max
     return Environment(
         default_java=runtimes.default_java,
         java=tuple(runtime.version for runtime in runtimes.runtimes),

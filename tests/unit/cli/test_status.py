@@ -34,6 +34,7 @@ def test_runtimes_lists_what_may_be_asked_for(gateway: str, monkeypatch: pytest.
     told = {
         "runtimes": [{"language": "java", "version": "21.0.5", "nodes": [1, 3], "slots": 4}],
         "limits": limits,
+        "limits_max": limits,
         "request": {"request_bytes": 1, "source_bytes": 1},
         "default_java": 21,
         "preparations": [],

@@ -66,7 +66,9 @@ def test_only_an_unknown_route_or_field_advises_to_update_the_gateway(status, co
 
 
 def test_the_runtimes_of_an_unsupported_gateway_are_refused():
-    runtimes = Runtimes((), LimitsInfo(1, 1, 1, 1, 1, 1, 1), RequestLimits(1, 1))
+    runtimes = Runtimes(
+        (), LimitsInfo(1, 1, 1, 1, 1, 1, 1), RequestLimits(1, 1), LimitsInfo(1, 1, 1, 1, 1, 1, 1)
+    )
     fields = msgspec.to_builtins(runtimes)
     assert decode_response(Response(200, {}, json.dumps(fields).encode()), Runtimes) == runtimes
     del fields["preparations"]

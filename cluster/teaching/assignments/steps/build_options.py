@@ -85,7 +85,7 @@ def choose_unit_options(assignment: Assignment, build: BuildSettings, runtimes: 
     A limit in `assignment.yml` replaces what the build and the tests say about it.
     """
     configured = list_given(assignment.settings.limits).keys()
-    highest = runtimes.limits_max or runtimes.limits
+    highest = runtimes.limits_max
     shortfalls = []
     for option, limit in (("-Xmx", "memory_bytes"), ("-Xss", "stack_bytes")):
         if limit not in configured and (size := getattr(build, limit)) > highest.memory_bytes:

@@ -247,7 +247,7 @@ def _read_descriptors(assignment: Assignment, prefix: str) -> dict[str, bytes]:
 
 
 def _choose_limits(runtimes: Runtimes) -> dict[str, float]:
-    highest = runtimes.limits_max or runtimes.limits
+    highest = runtimes.limits_max
     raised = (name for name, wanted in _LIMITS.items() if wanted > getattr(runtimes.limits, name))
     return {name: min(_LIMITS[name], getattr(highest, name)) for name in raised}
 

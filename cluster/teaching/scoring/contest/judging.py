@@ -60,7 +60,7 @@ def judging_steps(
         ConfigError: the cluster allows less than the package needs, or a validator cannot be built.
     """
     limits = choose_limits(problem, assignment.settings, runtimes)
-    cpu_max_s = (runtimes.limits_max or runtimes.limits).cpu_s
+    cpu_max_s = runtimes.limits_max.cpu_s
     with tempfile.TemporaryDirectory(prefix="javacluster-", ignore_cleanup_errors=True) as folder:
         native = problem.native_validators
         validators = yield Work(
@@ -121,7 +121,7 @@ def _calibrate(
 ) -> Rounds[tuple[Rubric, dict[str, Outcome]]]:
     """Derive the time limit from the accepted solutions. Return the rubric with it, and their results."""
     grader = ContestGrader(rubric, tasks)
-    calibration_s = min(CALIBRATION_CPU_S, (runtimes.limits_max or runtimes.limits).cpu_s)
+    calibration_s = min(CALIBRATION_CPU_S, runtimes.limits_max.cpu_s)
 
     def run(solution: JurySolution) -> Rounds[Outcome | None]:
         try:
@@ -157,7 +157,7 @@ def _calibrate(
 
 def choose_limits(problem: ContestProblem, settings: Settings, runtimes: Runtimes) -> dict[str, float]:
     """Return the `limits` of requests, which the cluster must allow; `cpu_s` only if somebody states it."""
-    maximum = runtimes.limits_max or runtimes.limits
+    maximum = runtimes.limits_max
     stated = problem.limits
     limits: dict[str, float] = {
         **dict.fromkeys(STACKS, STACK_BYTES),

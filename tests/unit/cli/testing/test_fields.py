@@ -16,7 +16,7 @@ MAXIMUM = LimitsInfo(120, 120, 1024 * MIB, 1, 1, 1, 60)
     ("maximum", "build", "given", "limits"),
     [
         (MAXIMUM, {}, {}, (60, 30, 60, 512 * MIB)),
-        (None, {}, {}, (10, 5, 10, 256 * MIB)),
+        (DEFAULT, {}, {}, (10, 5, 10, 256 * MIB)),
         (MAXIMUM, {"timeout_s": 300, "memory_bytes": 4096 * MIB}, {}, (120, 120, 60, 1024 * MIB)),
         (MAXIMUM, {}, {"cpu_s": 50}, (100, 50, 60, 512 * MIB)),
         (MAXIMUM, {}, {"wall_s": 999}, (999, 30, 60, 512 * MIB)),

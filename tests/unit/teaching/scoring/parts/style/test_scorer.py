@@ -29,7 +29,7 @@ from tests.support.projects.checkstyle import configuration, module, plugin, pom
 
 LIMITS = LimitsInfo(10, 5, 256 * MIB, MIB, 64, 64 * MIB, 10)
 JDKS = tuple(Runtime("java", each, (1,), 1) for each in ("17.0.1", "21.0.1"))
-RUNTIMES = Runtimes(JDKS, LIMITS, RequestLimits(16 * MIB, MIB), default_java=17)
+RUNTIMES = Runtimes(JDKS, LIMITS, RequestLimits(16 * MIB, MIB), LIMITS, default_java=17)
 MAIN = "src/main/java/"
 STARTER = "package shop;\npublic class Cart { }\n"
 CART = "package shop;\npublic class Cart { int size; }\n"
