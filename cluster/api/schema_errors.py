@@ -208,8 +208,12 @@ def explain_validation_error(
 
 
 def classify_validation_error(error: msgspec.ValidationError) -> str:
-    """Return the code of the problem for a request that breaks its schema; empty if it has none."""
-    return ProblemCode.UNKNOWN_FIELD if _UNKNOWN.match(str(error)) else ""
+    """Return the code of the problem for a request that breaks its schema; empty if it has none.
+
+    Clients take `unknown_field` as a sign of an old gateway, so a removed field must not get that code.
+    """
+    unknown = _UNKNOWN.match(str(error).partition(" - at `")[0])
+    return ProblemCode.UNKNOWN_FIELD if unknown and unknown[1] not in REMOVED_FIELDS else ""
 
 
 def _files(body: bytes, part: str) -> dict[str, msgspec.Raw]:

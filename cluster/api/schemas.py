@@ -377,7 +377,14 @@ FileNames = Annotated[
 ]
 
 
-class UnitTestsAsked(Asked, frozen=True, metaclass=RefusesRemovedFields):
+class _UnitTestsKeywords(Asked, frozen=True, kw_only=True):
+    """Fields of `UnitTestsAsked` that must not take the position of the removed field `strict`."""
+
+    live_results: bool = False
+    secret_files: FileNames | UnsetType = UNSET
+
+
+class UnitTestsAsked(_UnitTestsKeywords, frozen=True, metaclass=RefusesRemovedFields):
     """JUnit tests for the program.
 
     Attributes:
@@ -415,8 +422,6 @@ class UnitTestsAsked(Asked, frozen=True, metaclass=RefusesRemovedFields):
     limits_per_invocation: bool = False
     on_forbidden: OnForbidden = "refuse"
     variants: VariantsAsked | UnsetType = UNSET
-    live_results: bool = False
-    secret_files: FileNames | UnsetType = UNSET
 
 
 class UsesAsked(Asked, frozen=True, metaclass=RefusesRemovedFields):
@@ -1072,7 +1077,7 @@ class Runtimes(msgspec.Struct, frozen=True):
         limits_max: the maximum limits that a request may ask for.
         default_java: feature release of the default JDK; null if each node has its own.
         share_jvm: whether the tests of a program may share a JVM.
-        display: whether a request may have `display`.
+        display: always true, because each gateway accepts `display`. The pages of 0.11.0 ask for this field.
         preparations: what programs of this gateway wait for now, as text for people, such as
             `Java 25 is being prepared for its first use`.
     """

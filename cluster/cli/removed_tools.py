@@ -5,7 +5,10 @@ def _describe_script(name: str) -> str:
     return f"Run `python -m tests.manual.benchmarks.{name}` in a clone of the repository."
 
 
-REMOVED_COMMANDS = {name: _describe_script(name) for name in ("soak", "capacity", "pressure")}
+REMOVED_COMMANDS = {
+    **{name: _describe_script(name) for name in ("soak", "pressure")},
+    "capacity": f"{_describe_script('capacity')} For --http, run `python -m tests.manual.request_rates`.",
+}
 
 REMOVED_PARTS = {
     **dict.fromkeys(("compute", "tests"), "Pass --part workloads."),

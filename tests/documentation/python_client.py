@@ -22,7 +22,8 @@ _INTRODUCTION = """This page describes `cluster.client`. [Run Java from Python](
 and the [HTTP reference](http-api.md) describes the fields of requests and results.
 """
 
-_PUBLIC = """A program that uses only these names keeps working with later releases. All other modules of
+_PUBLIC = """A program that uses only these names keeps working with later releases, unless the
+changelog lists a removal with its upgrade step. All other modules of
 `cluster` are internal, and may change.
 """
 

@@ -11,5 +11,6 @@ PUBLIC_MODULES = {
     "cluster.api.gradebook": "the classes of courses and their grades",
     "cluster.api.drafts": "the classes of students' drafts",
     "cluster.api.class_changes": "the classes of changes to a class list",
+    "cluster.grading.assignment": "`read_assignment`",
     "cluster.api.traces": "`TraceState` and `expand_steps`",
 }

@@ -6,7 +6,7 @@ import pytest
 
 from cluster.api.requests import encode_request
 from cluster.api.schemas import BatchedJob, RunRequest, UnitTestsAsked, UsesAsked
-from cluster.errors import JobError
+from cluster.errors import JobError, ProblemCode
 from cluster.gateway.parsing.run_request import decode_json
 from cluster.gateway.problems import HttpProblem
 
@@ -61,6 +61,7 @@ def test_a_refusal_has_the_place_of_the_fault(fields, path):
     with pytest.raises(HttpProblem) as caught:
         decode(**fields)
     assert (caught.value.status, caught.value.path) == (422, path)
+    assert caught.value.code != ProblemCode.UNKNOWN_FIELD, "a client would blame the gateway's age"
 
 
 def test_the_word_is_no_marker_elsewhere():
@@ -70,5 +71,7 @@ def test_the_word_is_no_marker_elsewhere():
 def test_python_names_the_replacement():
     with pytest.raises(TypeError, match="`protected`"):
         UnitTestsAsked(FILES, strict=True)
+    with pytest.raises(TypeError):  # the tenth argument was `strict`
+        UnitTestsAsked(FILES, (), True, (), (), (), False, "refuse", None, True)
     with pytest.raises(TypeError, match="delete it"):
         UsesAsked(("java.util",), optional=True)

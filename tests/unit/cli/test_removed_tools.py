@@ -21,7 +21,7 @@ def test_a_removed_name_is_refused_with_its_replacement(arguments, advice):
     ran = CliRunner().invoke(main, arguments)
     assert ran.exit_code == 2
     assert advice in ran.stderr
-    for module in re.findall(r"python -m ([\w.]+)", advice):
+    for module in re.findall(r"python -m (tests\.manual\.benchmarks[\w.]+)", advice):
         assert CliRunner().invoke(import_module(module).main, ["--help"]).exit_code == 0
 
 

@@ -30,13 +30,13 @@ def test_a_layout_gives_its_sources_tests_resources_jars_and_java_version(tmp_pa
 @each_layout
 def test_an_assignment_has_the_same_sources_and_resources(tmp_path, row):
     from cluster.teaching.assignments.folder import read_assignment
-    from cluster.teaching.scoring.model.assignment import UNNAMED
+    from cluster.teaching.scoring.model.file_reasons import FileReason
 
     found = read_assignment(made(tmp_path, **row["files"], **{"1.in": "", "1.out": ""}))
     sources = {path for module in row["modules"] for path in module["sources"] + module["tests"]}
     resources = {name for module in row["modules"] for name in module["resources"] | module["test_resources"]}
     assert ({source.path for source in found.sources}, found.java_release) == (sources, row["java"])
-    left_out = {Path(file.path).name for file in found.other_files if file.reason == UNNAMED}
+    left_out = {Path(file.path).name for file in found.other_files if file.reason is FileReason.UNNAMED}
     assert resources <= {file.paths[0] for file in found.data} | left_out
     assert len(found.jars) == len(row["jars"])
 

@@ -20,7 +20,9 @@ def digest_tests(version: Version) -> str:
 
     Another release may encode the same tests differently, which only causes a needless regrade.
     """
-    stripped = Version(_strip(version.rubric), "", (), version.points_max)
+    # A migration may have added doubts to the warnings, and doubts have no stored form.
+    rubric = attrs.evolve(_strip(version.rubric), warnings=tuple(map(repr, version.rubric.warnings)))
+    stripped = Version(rubric, "", (), version.points_max)
     return hashlib.sha256(encode_version(stripped)).hexdigest()[:32]
 
 

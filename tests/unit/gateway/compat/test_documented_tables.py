@@ -172,7 +172,7 @@ def test_pistons_response_is_the_one_that_it_gives() -> None:
     assert set(names(described["field of the response"])) == set(piston.Execution.__struct_fields__)
     stage = names(described["field of a stage"])
     assert set(stage) == set(piston.Stage.__struct_fields__)
-    codes = {*piston._STATUS.values(), "EL", "XX"}
+    codes = {*filter(None, piston._STATUS.values()), "EL"}
     assert set(_NAMES.findall(stage["status"])) == codes
 
 

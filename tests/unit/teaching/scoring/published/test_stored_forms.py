@@ -1,6 +1,5 @@
 """The stored form of files' reasons and of `is_exercise`, which release 0.11.0 reads and writes too."""
 
-import attrs
 import msgspec
 import pytest
 
