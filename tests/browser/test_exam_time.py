@@ -134,6 +134,28 @@ def test_submit_asks_again_if_the_deadline_passes_while_its_dialog_is_open(brows
     assert group.details("ann").attempts == ()
 
 
+def test_submit_asks_about_a_deadline_that_was_just_moved_but_does_not_depend_on_the_gateways_answer(
+    browser, url
+):
+    group = Class.create(url, deadline=after(hours=1), late_until=after(hours=2), late_penalty=50)
+    page = ExercisePage.open(browser, group.link("ann"))
+    page.script("""window.realFetch = fetch; window.submissions = 0;
+        window.fetch = (url, options) => {
+            if (String(url).includes('attempts?')) submissions++;
+            return String(url).endsWith('v1/student') ? new Promise(() => {}) : realFetch(url, options);
+        };""")
+    page.script("const submit = root.querySelector('#submit'); submit.click(); submit.click()")
+    page.wait_for("#result", "Attempt 1")
+    assert page.script("window.fetch = realFetch; return submissions") == 1
+    group.client.exercises.change(group.exercise, RulesAsked(deadline=after(minutes=-1)))
+    # On a busy machine, the rules may take longer than the page waits for them.
+    page.script("const set = setTimeout; window.setTimeout = (run, ms) => set(run, ms === 500 ? 2e4 : ms)")
+    page.click("Submit")
+    page.wait_for("dialog h2", "Submit late work?")
+    page.click("Cancel")
+    assert len(group.details("ann").attempts) == 1
+
+
 def test_release_says_that_it_closes_an_exam_without_a_deadline(browser, url):
     group = Class.create(url, build_exam(1, sealed=True))
     page = group.open(browser)

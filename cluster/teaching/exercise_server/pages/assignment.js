@@ -44,6 +44,8 @@ const PENDING_REFRESH_MS = 5000;
 /** For a while after a deadline, a student may wait for an extension. The jitter spreads a class's requests. */
 const AFTER_DEADLINE = { durationMs: 10 * 60_000, refreshMs: 9000, jitterMs: 4000 };
 const NEAR_DEADLINE_MS = 5 * 60_000;
+/** How long a submission waits for the current rules, and the time before a deadline in which it does not wait. */
+const RULES_CHECK = { waitMs: 500, marginMs: 30_000 };
 /** Characters of a failure's message that screen readers get. The page has the rest. */
 const SPOKEN_MAX = 300;
 const UNREACHABLE = "The server can't be reached, so this page may be out of date. It keeps trying.";
@@ -133,6 +135,8 @@ export class Assignment {
   #root;
   #timer = 0;
   isSubmitting = false;
+  /** A second click while the rules are read must not use a second attempt. */
+  #isConfirming = false;
   /** A submission may have arrived in time, so that it is worth sending again after the deadline. */
   #isUnconfirmed = false;
   /** Why the credential does not work any more. */
@@ -401,8 +405,18 @@ export class Assignment {
     return { rules, now: new Date(Date.parse(now) + performance.now() - this.#viewTime).toISOString() };
   }
 
+  /** Read the rules again if the teacher may have made a submission late by moving the deadline. */
+  async #checkRules() {
+    const { rules, now } = this.#readClock();
+    const timeLeftMs = rules.deadline ? Date.parse(rules.deadline) - Date.parse(now) : Infinity;
+    if (rules.late_until && timeLeftMs > RULES_CHECK.marginMs)
+      await Promise.race([this.#refresh(), sleep(RULES_CHECK.waitMs)]);
+  }
+
   /** @returns {Promise<boolean>} */
   async #confirm() {
+    await this.#checkRules();
+    if (this.#submitButton.disabled) return false; // the banner says why
     const { attempts_left: left, attempts, rules, grade, manual } = this.#view;
     const late = warnOfLateWork(this.#readClock());
     const isMarked = manual && grade && !grade.manual;
@@ -425,12 +439,18 @@ export class Assignment {
     const title = late ? "Submit late work?" : "Submit your code?";
     if (!(await confirm(this.#root, title, text.filter(Boolean).join(" "), "Submit now"))) return false;
     // The deadline may have passed, or the penalty changed, while the dialog was open.
+    await this.#checkRules();
     const current = warnOfLateWork(this.#readClock());
     return !current || current === late || this.#confirm();
   }
 
   async #submit() {
-    if (!(await this.#confirm())) return;
+    if (this.#isConfirming) return;
+    this.#isConfirming = true;
+    const isConfirmed = await this.#confirm().finally(() => {
+      this.#isConfirming = false;
+    });
+    if (!isConfirmed) return;
     this.isSubmitting = true;
     this.#shown = undefined;
     this.#showView();
