@@ -39,6 +39,7 @@ Known = Mapping[str, Enrolled | CourseStudent]
 
 _PLATFORM_ID = re.compile(r"(moodle|canvas):(\d+)")
 _NUMBER_OR_ADDRESS = re.compile(r"[\d@]")
+_ROUNDED_NUMBER = re.compile(r"\d(?:[.,]\d+)?E\+\d+", re.IGNORECASE)
 _TOTAL = re.compile(
     r"(?:grand |sub)?(?:totals?|totale|totaal|sum|summe|gesamt\w*|average|count|anzahl)(?:[:\s].*)?",
     re.IGNORECASE,
@@ -150,6 +151,7 @@ def plan_enrolments(
     others = tuple(at for at in rank_id_columns(listed) if at != column and is_reliable_id(listed, at))
     totals = {at for at in _list_nameless_end(listed) if _TOTAL.fullmatch(listed.rows[at][column].strip())}
     students = {at: each for at, each in _read_entries(listed, column, others).items() if at not in totals}
+    _check_rounding(listed, column, students, known)
     entries, rows = _merge_rows(listed, students, known)
     if not entries:
         raise ConfigError(
@@ -210,6 +212,23 @@ def _check_surplus(listed: ClassList, column: int) -> None:
     if problems:
         remedy = f"put each cell that contains {listed.separator!r} in quotes, or give each column a name"
         raise ConfigError(*problems[:10], remedy)
+
+
+def _check_rounding(listed: ClassList, column: int, entries: Mapping[int, Entry], known: Known) -> None:
+    """Refuse new IDs such as `2.02401E+11`, which is how a spreadsheet saves a long number in a CSV file."""
+    ids = {fold_id(each) for each in known}
+    problems = [
+        f"{listed.describe_row(at)} has the ID {found[0]}: a spreadsheet has rounded a long number"
+        for at, entry in entries.items()
+        if (found := _ROUNDED_NUMBER.fullmatch(listed.rows[at][column].strip()))
+        and fold_id(entry.id) not in ids
+    ]
+    if problems:
+        raise ConfigError(
+            *problems[:10],
+            "export the list again and use it without saving it in a spreadsheet, or choose another column"
+            f"{listed.cite_option('--id')}",
+        )
 
 
 def _list_nameless_end(listed: ClassList) -> range:

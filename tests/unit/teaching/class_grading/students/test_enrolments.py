@@ -59,6 +59,16 @@ def test_a_list_without_unique_ids_is_refused(text, reason):
         read(text)
 
 
+@pytest.mark.parametrize("rounded", ["2.02401E+11", "2,02401E+11", "2E+11", "2.02401e+11"])
+def test_an_id_that_a_spreadsheet_has_rounded_is_refused_unless_it_is_enrolled(rounded):
+    listed = read_class_list(f"Name;Student ID\nAnn Lee;{rounded}\nBo Kim;2E11\n".encode(), "class.csv")
+    with pytest.raises(ConfigError, match="line 2"):
+        plan_enrolments(listed, {}, pytest.fail)
+    known = {rounded: Enrolled(1, rounded, "Ann Lee", "", False, 1, 0, 1, 1, 1)}
+    plan = plan_enrolments(listed, known, pytest.fail)
+    assert ([each.id for each in plan.enrolments], plan.added) == ([rounded, "2E11"], 1)
+
+
 def test_regrade_uses_the_written_id_of_a_student_whom_0_4_0_took_for_one_of_canvas():
     known = {"canvas:05": Enrolled(1, "canvas:05", "Ida Berg", "", False, 1, 0, 1, 1, 1)}
     listed = adopt_id_column(read_class_list(b"ID,Student\n24CS05,Ida Berg\n", "class.csv"), "", known)
