@@ -111,6 +111,12 @@ def test_equivalents_are_searched_unless_a_rule_forbids_or_allows_them():
     ]
 
 
+@pytest.mark.parametrize(("method", "doubts"), [("valueOf", 0), ("parseUnsignedInt", 1)])
+def test_only_a_method_that_always_parses_is_an_equivalent_of_parse_int(method, doubts):
+    use = ApiUse(f"java.lang.Integer.{method}", "java.lang.Integer", method, "Main.java", 7)
+    assert len(judge((RuleSettings("java.lang.Integer.parseInt"),), use).doubts) == doubts
+
+
 def test_a_step_of_a_students_own_algorithm_is_no_equivalent():
     def find(name):
         return {other for _rule, _name, other in find_equivalents([RuleSettings(name)])}
