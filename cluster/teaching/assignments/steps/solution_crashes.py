@@ -30,6 +30,13 @@ _FRAME = re.compile(
 )
 _CHECK = re.compile(r"requireNonNull|orElseThrow|check[A-Z]\w*|\w+Exact")
 """Methods of libraries that are called so that they throw, such as `Objects.checkIndex`."""
+_JVM_MESSAGE = re.compile(
+    r"^java\.lang\.\w+: (?:Index -?\d+ )?(out of bounds for length|/ by zero|Cannot (?:invoke|read|load))",
+    re.MULTILINE,
+)
+"""Messages of the exceptions that the JVM throws by itself, as for `a[k]`."""
+_TRY = re.compile(r"\btry\s*(?:\([^{}]*\)\s*)?\{")
+_CATCH = re.compile(r"\s*catch\s*\((?P<types>[^()]*)\s(?P<variable>\w+)\s*\)\s*\{")
 
 
 def doubt_crashes(runs: Sequence[SolutionRun], sources: Sources) -> Iterator[Doubt]:
@@ -59,26 +66,69 @@ def locate_crash(exception: str, trace: str, sources: Sources) -> str | None:
     """
     if not exception or any(exception in find_declared_types(text) for _path, text in sources):
         return None  # an anonymous class has no name, and is the solution's too
-    callee = ""
-    for frame in _FRAME.finditer(trace.partition("\nCaused by: ")[0]):
-        texts = [text for path, text in sources if basename(path) == frame["file"]]
-        if texts and frame["line"] and not frame["module"]:
-            statements = (_read_statement(text, int(frame["line"])) for text in texts)
-            if _CHECK.fullmatch(callee) or any(_creates(each, exception) for each in statements):
-                return None
-            return f"{frame['file']}:{frame['line']}"
-        callee = frame["method"]
-    return ""
+    trace = trace.partition("\nCaused by: ")[0]
+    frames = [*_FRAME.finditer(trace)]
+    own = [
+        (at, text, int(frame["line"]))
+        for at, frame in enumerate(frames)
+        for path, text in sources
+        if basename(path) == frame["file"] and frame["line"] and not frame["module"]
+    ]
+    if not own:
+        return ""
+    if any(_is_rethrown(text, line, exception) for text, line in {each[1:] for each in own}):
+        return None
+    innermost = own[0][0]
+    if innermost and _CHECK.fullmatch(frames[innermost - 1]["method"]):
+        return None
+    message = _JVM_MESSAGE.search(trace)
+    # A line may both throw an exception and crash with it. The message tells which, unless it is imitated.
+    is_from_jvm = message and not any(message[1] in text for _path, text in sources)
+    statements = (_read_statement(text, line) for at, text, line in own if at == innermost)
+    if not is_from_jvm and any(_creates(each, exception) for each in statements):
+        return None
+    return f"{frames[innermost]['file']}:{frames[innermost]['line']}"
+
+
+def _split_code(source: str) -> list[str]:
+    return re.split(r"\r\n?|\n", blank_tokens(source))
 
 
 def _read_statement(source: str, line: int) -> str:
-    """Return the code of a line, with the start of its first statement if that is in earlier lines."""
-    lines = re.split(r"\r\n?|\n", blank_tokens(source))
+    """Return the code of a line, with the start of its first statement and the end of its last `throw`."""
+    lines = _split_code(source)
     start = "\n".join(lines[: line - 1]).rpartition(";")[2]
-    return "\n".join([start, *lines[line - 1 : line]])
+    code = "\n".join([start, *lines[line - 1 : line]])
+    is_unfinished = re.search(r"\bthrow\b", code.rpartition(";")[2])
+    end = "\n".join(lines[line:]).partition(";")[0] if is_unfinished else ""
+    return f"{code}\n{end}"
 
 
 def _creates(code: str, exception: str) -> bool:
     name = re.escape(exception)
     asserts = r"|\bassert\b" if exception == "AssertionError" else ""
     return re.search(rf"\bnew\s+(?:[\w.]+\.)?{name}\b|\b{name}\s*::\s*new\b{asserts}", code) is not None
+
+
+def _is_rethrown(source: str, line: int, exception: str) -> bool:
+    """Whether a line is in a `try` block whose `catch` names this very exception and throws it again."""
+    code = "\n".join(_split_code(source))
+    for block in _TRY.finditer(code):
+        end = _skip_block(code, block.end())
+        if code.count("\n", 0, block.end()) < line <= code.count("\n", 0, end) + 1:
+            while catch := _CATCH.match(code, end):
+                end = _skip_block(code, catch.end())
+                throws = re.search(rf"\bthrow\s+{catch['variable']}\s*;", code[catch.end() : end])
+                if throws and exception in re.findall(r"\w+", catch["types"]):
+                    return True
+    return False
+
+
+def _skip_block(code: str, start: int) -> int:
+    """Return the position after the brace that closes the block whose content begins at `start`."""
+    depth = 1
+    for brace in re.compile(r"[{}]").finditer(code, start):
+        depth += 1 if brace[0] == "{" else -1
+        if not depth:
+            return brace.end()
+    return len(code)
