@@ -160,3 +160,43 @@ def test_doubt_names_the_line_of_a_guarded_use_only_for_a_visible_test(command, 
         response = command("submit", row["Link"], "own", status=1)
         assert "uses an attempt" in response
         assert ("Calc.java:2: calls, changes or returns Rates.four" in response) == is_visible
+
+
+@pytest.mark.lengthy
+def test_visible_tests_do_not_spell_out_a_hidden_input(url, tmp_path):
+    calc = "class Calc { static int seen; static int half(int n) { %s } }"
+    test = """import org.junit.jupiter.api.*;
+        @TestMethodOrder(MethodOrderer.MethodName.class) class CalcTest {
+        @Test void a() { Assertions.assertEquals(21, Calc.half(42)); }
+        @Test void b() { Assertions.assertEquals(0, Calc.half(0)); }
+        @Test void c() { Assertions.assertEquals(0, Calc.half(1)); } }"""
+    solution = calc % "return n / 2;"
+    task = {"CalcTest.java": test, "solution/Calc.java": solution, "assignment.yml": "hidden: [a]"}
+    folder = made(tmp_path / "task", **task)
+    client = Client(url)
+    version = client.prepare_exercise(folder)[0]
+    exercise = client.exercises.publish(make_unique_name(), version, RulesAsked(practice=True))
+    student = StudentClient(str(Link(url, exercise.id, exercise.practice_credential)))
+    spells = calc % "if (n > 1) seen = n; return seen >> n & 1;"
+    attempt = student.submit({"Calc.java": spells})
+    assert {each.name: each.passed for each in attempt.result.tests} == {"a": False, "b": True, "c": True}
+    (graded,) = client.grade(folder, [made(tmp_path / "ann", **{"Calc.java": spells})])
+    assert graded.points == attempt.points == 2
+
+
+@pytest.mark.lengthy
+def test_a_visible_test_that_builds_on_a_hidden_one_keeps_its_points(url, tmp_path):
+    counter = "class Counter { static int n; static int next() { return %s; } }"
+    test = """import org.junit.jupiter.api.*; class CounterTest {
+        @Test void a() { Assertions.assertEquals(1, Counter.next()); }
+        @Test void b() { Assertions.assertEquals(2, Counter.next()); }
+        @Test void c() { Assertions.assertEquals(3, Counter.next()); } }"""
+    files = {"CounterTest.java": test, "solution/Counter.java": counter % "++n"}
+    folder = made(tmp_path / "task", **files, **{"assignment.yml": "hidden: [a]"})
+    client = Client(url)
+    version = client.prepare_exercise(folder)[0]
+    exercise = client.exercises.publish(make_unique_name(), version, RulesAsked(practice=True))
+    student = StudentClient(str(Link(url, exercise.id, exercise.practice_credential)))
+    stops_at_two = {"Counter.java": counter % "Math.min(++n, 2)"}
+    (graded,) = client.grade(folder, [made(tmp_path / "ann", **stops_at_two)])
+    assert graded.points == student.submit(stops_at_two).points == 2

@@ -29,7 +29,7 @@ from cluster.teaching.class_grading.unproven_tests import UnprovenTests
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader, verify_parts
-from cluster.teaching.scoring.parts.visible_run import verify_visible_part
+from cluster.teaching.scoring.parts.visible_run import verify_independence, verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.protection import Policy
@@ -164,6 +164,7 @@ def _verify_and_grade(
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
         rubric = yield from check(check_idle_program(rubric, environment))
         rubric = yield from check(verify_parts(rubric, environment))
+        rubric = yield from check(verify_independence(rubric, requests))
         if not is_single:
             rubric = yield from queue.run(verify_visible_part(rubric, requests, submissions))
     except (ConfigError, Unfinished):

@@ -16,6 +16,7 @@ from contextlib import suppress
 import attrs
 
 from cluster.errors import JobError
+from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.submission import Submission
@@ -25,12 +26,41 @@ from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.scorer import score_results
+from cluster.teaching.scoring.points.verdicts import score_units
+from cluster.teaching.scoring.points.visible_outcomes import has_fixed_order
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.task import Task, select_sources
 
 _TRIED_MAX = 2
 """Submissions that stand in for a missing solution. All others wait for them, even if one loops."""
+
+
+def verify_independence(rubric: Rubric, requests: ModuleRequests) -> Rounds[Rubric]:
+    """Find out whether the solution passes a visible test only beside the hidden ones."""
+    assignment = rubric.assignment
+    has_visible_units = any(item.unit and not item.hidden for item in rubric.items)
+    if not (assignment.solution and rubric.has_hidden_units and has_visible_units):
+        return rubric
+    requests = requests.for_submissions(rubric)
+    tasks = requests.build_tasks(contents_of(assignment.solution, modules=requests.module_words))
+
+    def list_failures(selected: Sequence[Task]) -> Rounds[dict[str, str]]:
+        (result,) = yield from requests.run(selected)
+        tests = score_units(rubric, result, ()).tests
+        return {test.key: test.name for test in tests if test.is_failure and not test.hidden}
+
+    alone = yield from list_failures(tasks.visible_tests)
+    anyway = (yield from list_failures(tasks.unit_tests)) if alone else {}
+    dependent = [name for key, name in alone.items() if key not in anyway]
+    if dependent:
+        rubric = rubric.with_warnings(
+            f"the solution passes {abbreviate(dependent)} only beside the hidden tests, so the results of "
+            "visible tests can reveal hidden inputs: make each visible test pass on its own"
+        )
+    if bool(dependent) == has_fixed_order(assignment):  # older gateways refuse a version that has the field
+        return rubric
+    return attrs.evolve(rubric, needs_hidden_tests=bool(dependent))
 
 
 def verify_visible_part(

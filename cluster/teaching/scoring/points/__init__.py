@@ -15,5 +15,6 @@ A test is hidden if the setting `hidden` names it, if `@GradedTest` gives it ano
 A `Grade` has all details of hidden tests, for the teacher. For students, `feedback.redact` leaves only name,
 verdict and points. An exercise shows the rest from the time of `gradebook.change_warnings.find_reveal_time`.
 While results are sealed, it shows only what `scorer.score_unsealed` gives.
-The texts of visible tests come from a job without the hidden ones (`tasks.visible_part`).
+The texts of visible tests come from a job without the hidden ones (`tasks.visible_part`), and so do their
+verdicts (`visible_outcomes`).
 """

@@ -301,7 +301,7 @@ class SubmissionResults(msgspec.Struct, frozen=True):
     """The results of the jobs of one submission.
 
     Attributes:
-        unit_tests: that of all unit tests, which decides their points; None if there are none.
+        unit_tests: that of all unit tests; None if there are none.
         visible_tests: that of the visible unit tests alone; None if no unit test is hidden.
         cases: those of the input/output tests.
     """

@@ -119,6 +119,8 @@ class Rubric:
         is_from_solution: a solution's run defined the items. A published version does not keep that solution.
         starter_shares: the share of each item that the starter code earns; empty if there is no such code. A
             published version does not keep them.
+        needs_hidden_tests: the solution passes a visible test only beside the hidden ones. With None, that is
+            assumed if the tests have a fixed order.
     """
 
     assignment: Assignment
@@ -135,6 +137,7 @@ class Rubric:
     may_omit_visible_job: bool = False
     is_from_solution: bool = False
     starter_shares: tuple[float | None, ...] = attrs.field(default=(), kw_only=True)
+    needs_hidden_tests: bool | None = attrs.field(default=None, kw_only=True)
 
     def with_warnings(self, *warnings: Notice) -> Rubric:
         return attrs.evolve(self, warnings=(*self.warnings, *warnings))

@@ -28,6 +28,7 @@ from cluster.teaching.scoring.points.responses import (
 )
 from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, Rubric, collect_members
 from cluster.teaching.scoring.points.violations import is_guarded
+from cluster.teaching.scoring.points.visible_outcomes import merge_outcomes
 from cluster.wire.hints import JAVAFX, Hint
 
 _REFUSED = "the tests are protected, and did not run"
@@ -130,7 +131,7 @@ def _score_jobs(
     unit_tests = scored.tests
     if jobs.visible_tests is not None:
         alone = verdicts.score_units(rubric, jobs.visible_tests, refusal)
-        unit_tests = list(map(verdicts.choose_details, scored.tests, alone.tests))
+        unit_tests = merge_outcomes(rubric, scored.tests, alone.tests, jobs.visible_tests)
     tests = (*unit_tests, *verdicts.score_cases(rubric, jobs.cases))
 
     total = sum_tests(rubric, [test.share for test in tests])

@@ -87,8 +87,8 @@ class SubmissionTasks:
     """The tasks that grade one submission.
 
     Attributes:
-        unit_tests: all unit tests, with one task for each module. They decide the points.
-        visible_tests: the same without the hidden tests, for the texts of feedback. Empty if none is hidden.
+        unit_tests: all unit tests, with one task for each module.
+        visible_tests: the same without the hidden tests. Empty if none is hidden.
         cases: the input/output tests.
         notes: remarks on the submitted files that do not count.
     """

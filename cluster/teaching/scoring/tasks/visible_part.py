@@ -1,8 +1,8 @@
 """The part of an assignment that may appear in feedback: everything but its hidden unit tests.
 
-A submission can print whatever its JVM has. So all tests run in one job, which decides the points, and the
-visible tests run in a second job without this content. Feedback takes its texts only from the second job.
-The rule is the same for `grade` and for exercises.
+A submission can print whatever its JVM has. So all tests run in one job, and the visible tests run in a
+second job without this content. Feedback takes its texts only from the second job, and
+`points.visible_outcomes` chooses the verdicts. The rule is the same for `grade` and for exercises.
 """
 
 from __future__ import annotations

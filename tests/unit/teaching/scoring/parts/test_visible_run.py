@@ -9,12 +9,13 @@ from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
-from cluster.teaching.scoring.parts.visible_run import run_tasks, verify_visible_part
+from cluster.teaching.scoring.parts.visible_run import run_tasks, verify_independence, verify_visible_part
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
 from cluster.teaching.scoring.published.results import describe_grade
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.teaching.scoring.tasks.task import TaskKind
 from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
 
@@ -61,8 +62,8 @@ def grade(tmp_path):
     """Return the result that a student sees, and the number of jobs."""
     base = create_rubric(tmp_path)
 
-    def grade(whole, alone=ALONE, source=FULL, *, may_omit=True):
-        rubric = attrs.evolve(base, may_omit_visible_job=may_omit)
+    def grade(whole, alone=ALONE, source=FULL, *, may_omit=True, rubric=base):
+        rubric = attrs.evolve(rubric, may_omit_visible_job=may_omit)
         requests = ModuleRequests(rubric.assignment, ENVIRONMENT).for_submissions(rubric)
         tasks, _notes = requests.tasks(Contents({"Bank.java": source}, {}, ()))
         results, jobs = finish(
@@ -127,3 +128,57 @@ def test_a_submission_stands_in_for_the_solution_unless_it_names_a_changed_class
 def test_a_version_with_a_disabled_visible_test_never_omits_the_job(tmp_path):
     tests = TESTS.replace("@Test void pays", '@Disabled("later") @Test void pays')
     assert not may_omit(create_rubric(tmp_path, tests))
+
+
+THREE_TESTS = """import org.junit.jupiter.api.*;
+class Checks { Bank bank; @Test void pays() { } @Test void saves() { } @Test void owes() { } }"""
+ORDERED_TESTS = THREE_TESTS.replace("class Checks", "@TestMethodOrder(MethodName.class) class Checks")
+HALF = create_result("walnut", pays="passed", saves="failed", owes="failed")
+NEITHER = create_result("open", pays="failed", saves="failed")
+
+
+@pytest.mark.parametrize("pays", ["passed", "failed"])
+def test_failures_beside_the_hidden_tests_spell_nothing(grade, tmp_path, pays):
+    rubric = create_rubric(tmp_path, THREE_TESTS)
+    alone = create_result("open", pays=pays, saves="failed")
+    first, *others = (
+        grade(create_result("walnut", pays=one, saves=other, owes="failed"), alone, rubric=rubric)[0]
+        for one, other in [("passed", "failed"), ("failed", "passed"), ("error", "time_limit")]
+    )
+    assert (others, first.points) == ([first, first], int(pays == "passed"))
+
+
+@pytest.mark.parametrize(
+    ("tests", "needs", "points"),
+    [(THREE_TESTS, None, 0), (THREE_TESTS, True, 1), (ORDERED_TESTS, None, 1), (ORDERED_TESTS, False, 0)],
+)
+def test_a_visible_test_that_needs_a_hidden_one_keeps_its_points(grade, tmp_path, tests, needs, points):
+    rubric = attrs.evolve(create_rubric(tmp_path, tests), needs_hidden_tests=needs)
+    assert grade(HALF, NEITHER, rubric=rubric)[0].points == points
+
+
+@pytest.mark.parametrize(("file", "points"), [("Checks.java", 1), ("Bank.java", 0)])
+def test_only_the_teachers_compile_error_lets_the_job_with_all_tests_decide(grade, tmp_path, file, points):
+    broken = create_result("open", pays="compile_error", saves="compile_error")
+    broken = replace(broken, compilation=Compilation(f"{file}:1: error: cannot find symbol\n"))
+    assert grade(HALF, broken, rubric=create_rubric(tmp_path, THREE_TESTS))[0].points == points
+
+
+@pytest.mark.parametrize(
+    ("tests", "pays", "expected"),
+    [
+        (THREE_TESTS, "passed", (None, 0, 1)),
+        (THREE_TESTS, "failed", (True, 1, 2)),
+        (ORDERED_TESTS, "passed", (False, 0, 1)),
+        (ORDERED_TESTS, "failed", (None, 1, 2)),
+    ],
+)
+def test_the_solution_shows_whether_visible_tests_need_hidden_ones(tmp_path, tests, pays, expected):
+    def respond(task):
+        is_alone = task.kind is TaskKind.VISIBLE_UNIT_TESTS
+        return create_result("", pays=pays if is_alone else "passed", saves="passed")
+
+    rubric = create_rubric(made(tmp_path, **{"solution/Bank.java": FULL}), tests)
+    rounds = verify_independence(rubric, ModuleRequests(rubric.assignment, ENVIRONMENT))
+    rubric, jobs = finish(rounds, respond)
+    assert (rubric.needs_hidden_tests, len(rubric.warnings), jobs) == expected

@@ -52,7 +52,7 @@ def test_a_sealed_test_that_breaks_a_visible_one_changes_nothing_before_the_rele
     first, *others = (stages[Stage.SEALED] for stages in seen)
     assert (others, rubric.may_omit_visible_job) == ([first, first], False)
     assert ([(each.name, each.passed) for each in first.tests], first.groups) == ([("pays", True)], ())
-    assert [stages[Stage.RELEASED].points > 0 for stages in seen] == [True, False, False]
+    assert [stages[Stage.RELEASED].points > 0 for stages in seen] == [True, not more, not more]
 
 
 def test_a_seal_needs_hidden_tests_and_other_versions_stay_readable_for_the_last_release(tmp_path):

@@ -101,17 +101,20 @@ def result_with(text, verdict, *names):
 @pytest.mark.parametrize("protected", [False, True])
 @pytest.mark.parametrize("alone", ["passed", "failed", "worker_lost"])
 @pytest.mark.parametrize("together", ["passed", "failed"])
-def test_points_come_from_all_tests_and_texts_from_the_visible_ones(score, together, alone, protected):
+def test_a_failure_beside_hidden_tests_gives_way_to_the_result_of_the_visible_job(
+    score, together, alone, protected
+):
     grade = score(
         result_with("walnut", together, "pays", "owes"),
         result_with("open", alone, "pays"),
         protected=protected,
     )
-    assert grade.points == 2 * (together == "passed" and not protected)
+    points = 2 if together == "passed" else {"passed": 1, "failed": 0, "worker_lost": None}[alone]
+    assert grade.points == (0 if protected else points)
     assert grade.unverified[0].api == "walnut"
     assert b"walnut" not in feedback(grade, "").encode() + junit_xml(grade) + gradescope_json(grade)
     assert ("Bank.java:3" in feedback(grade, "")) is protected
-    assert (grade.tests[0].stdout == "open") is (together == alone and not protected)
+    assert (grade.tests[0].stdout == "open") is (together in {alone, "failed"} and not protected)
 
 
 def test_the_reason_for_a_missing_grade_is_only_for_the_teacher(score):
