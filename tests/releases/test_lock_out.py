@@ -190,6 +190,16 @@ def test_a_seal_or_marks_lock_out_no_gateway_of_the_last_release(database, gatew
         assert last(f"engine.close(); {OPENS}") is None
 
 
+@shared
+def test_a_version_that_the_last_release_cannot_decode_locks_it_out(database, gateway):
+    world = GradebookWorld(gateway())
+    exam = build_exam(3)
+    measured = attrs.evolve(exam, rubric=attrs.evolve(exam.rubric, needs_hidden_tests=False))
+    world.ask("POST", "/v1/exercises", describe_publication(version=measured))
+    with start_process(database) as last:
+        assert NEWER in last(OPENS)
+
+
 @pytest.mark.parametrize("version", [TOO_OLD, LAST])
 def test_an_update_leaves_a_store_and_its_backup_to_the_last_release_and_to_no_earlier_one(
     database, version, tmp_path

@@ -102,6 +102,8 @@ class Publisher(Endpoints):
             with open_change(source, find_extent(source.execute, earlier or first, asked)) as target:
                 before = _begin_change(target.engine, earlier) if earlier else None
                 record, course, parts = store_publication(target.engine, earlier, new, dated, target.now)
+                if loaded.version.rubric.needs_hidden_tests is not None:
+                    target.engine.lock_out_last_release()  # it can't decode a version with this field
                 scope = Scope(target.engine, call, target.now, record, None)
                 exercise = describe_change(
                     scope, before, course.id if course else "", list_overrides(asked.rules)
