@@ -40,6 +40,7 @@ _CODE = (
     ),
     "tests/simulation/*.py",
     "tests/support/__init__.py",
+    "tests/support/core/__init__.py",
     "tests/support/core/work.py",
 )
 """Patterns for all files that a run loads; simulated nodes use the product's record store and submitter."""

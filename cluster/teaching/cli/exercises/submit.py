@@ -117,9 +117,10 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     _print_as_json(view, files, attempt)
     is_perfect = result.points == result.points_max
     if attempt.sealed:
-        is_perfect = (
-            all(each.passed or each.verdict == "skipped" for each in result.tests) and not result.message
-        )
+        from cluster.teaching.scoring.model.verdict import Verdict  # only this case needs it
+
+        has_failure = any(not each.passed and each.verdict != Verdict.SKIPPED for each in result.tests)
+        is_perfect = not (has_failure or result.message)
     ctx.exit(0 if is_perfect else EXIT_POINTS_MISSING)
 
 

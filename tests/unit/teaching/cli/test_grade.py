@@ -16,7 +16,7 @@ from tests.support.folders import made
 from tests.support.teaching.grading_files import TEST
 from tests.support.teaching.grading_gateway import GradingGateway, serving
 
-ROOT = Path(__file__).parents[3]
+ROOT = Path(__file__).parents[4]
 
 
 COMMAND = """
