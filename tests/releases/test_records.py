@@ -11,6 +11,8 @@ from tests.releases.stores.record import FIRST_WITH_WINDOWS
 from tests.releases.stores.voters import VOTERS, locate_record
 from tests.support.releases import RELEASES, is_at_least
 
+pytestmark = pytest.mark.teaching
+
 
 @pytest.mark.parametrize("version", [name for name in RELEASES if is_at_least(name, FIRST_WITH_WINDOWS)])
 @pytest.mark.parametrize("peer", VOTERS)

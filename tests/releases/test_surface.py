@@ -1,5 +1,7 @@
 """Each public name of the last release still exists, unless the changelog lists its removal with a step."""
 
+import pytest
+
 from cluster.version import LEVEL
 from tests.releases.public_names import (
     list_names,
@@ -33,6 +35,7 @@ def list_places(signatures):
     }
 
 
+@pytest.mark.teaching
 def test_every_public_name_of_the_last_release_exists_or_is_listed_as_removed():
     released = read_recorded_names()
     assert {name.split()[0] for name in released} >= KINDS, "the release was not read completely"

@@ -32,6 +32,7 @@ def parse(words, *arguments):
     return context.command.make_context(context.info_name, [*arguments], context.parent).params
 
 
+@pytest.mark.teaching
 def test_nearest_cluster_of_a_parent_is_found(parent):
     assert parse("status")["directory"] == parent
     Path("../.javacluster").mkdir()
@@ -51,6 +52,7 @@ def test_another_user_s_cluster_is_not_used(parent, monkeypatch):
     assert parse("status")["directory"] == Path(".javacluster")
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("line", ["up", "down", "kill,1", "exercises delete,week1", "courses erase,cs101"])
 def test_command_that_makes_stops_or_deletes_stays_in_its_folder(parent, line):
     assert parse(*line.split(","))["directory"] == Path(".javacluster")
@@ -63,17 +65,20 @@ def test_no_searching_command_stops_or_deletes():
     assert [each for each in SEARCHING_COMMANDS if each.split()[-1] in stopping | deleting] == []
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("line", ["down", "kill 1", "exercises regrade week1", "keys transfer"])
 def test_command_that_does_not_search_names_the_parent_s_cluster(parent, line):
     assert f"--directory {parent}" in CliRunner().invoke(main, line.split()).stderr
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(("line", "takes_gateway"), [("exercises list", True), ("start", False)])
 def test_missing_cluster_names_the_remedies_of_the_command(line, takes_gateway):
     ran = CliRunner().invoke(main, line.split())
     assert (ran.exit_code, "JAVACLUSTER_GATEWAY" in ran.stderr) == (69, takes_gateway)
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("arguments", "gateway"),
     [([], STORED), (["--gateway", "named.test:1"], "http://named.test:1"), (["--directory", "here"], None)],

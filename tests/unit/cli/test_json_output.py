@@ -75,6 +75,7 @@ WITHOUT_JSON = {
 }
 
 
+@pytest.mark.teaching
 def test_each_command_has_the_option_or_a_reason_to_lack_it():
     commands = {words for words, each in list_commands().items() if not isinstance(each.command, click.Group)}
     exempt = {words for group in WITHOUT_JSON.values() for words in group}

@@ -16,6 +16,7 @@ def invoke(line):
     return CliRunner().invoke(main, line.split(), prog_name="javacluster")
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(
     ("typed", "direction"),
     [
@@ -79,6 +80,7 @@ def test_every_group_gives_directions():
     assert [each.name for each in groups if not isinstance(each, Group)] == []
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("command", ["", "run", "exercises", "exercises links"])
 def test_help_command_prints_what_the_option_prints(command):
     ran = invoke(f"help {command}")

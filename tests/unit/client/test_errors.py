@@ -19,7 +19,10 @@ from cluster.client import (
 from cluster.client.encoding import decode_response
 from cluster.client.errors import Rejected, Response, error_detail, parse_retry_after
 from cluster.errors import RemoteProtocolError, Unavailable
+from cluster.teaching.scoring.model.settings_errors import SettingError
 from cluster.wire.jobs import Verdict
+
+pytestmark = pytest.mark.teaching
 
 
 @pytest.mark.parametrize(
@@ -54,8 +57,6 @@ def test_a_foreign_response_is_reported() -> None:
 
 def list_error_classes():
     """Return the exceptions that the client's modules define or import, and one of `Client.grade`."""
-    from cluster.teaching.scoring.model.settings_errors import SettingError
-
     names = [module.name for module in pkgutil.iter_modules(client.__path__, "cluster.client.")]
     classes = {SettingError}
     for module in (errors, *map(importlib.import_module, names)):
@@ -65,7 +66,6 @@ def list_error_classes():
     return sorted(classes - {errors.ProtocolError}, key=str)
 
 
-@pytest.mark.teaching
 @pytest.mark.parametrize("kind", list_error_classes())
 def test_error_survives_pickling_with_its_message_and_attributes(kind):
     values = {"status": 401, "retry_after_s": 7.0, "result": ProgramResult(job="j", verdict=Verdict.OK)}

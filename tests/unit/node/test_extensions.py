@@ -16,6 +16,7 @@ def disabled():
     return Gateway(GatewaySettings(exercises=False))
 
 
+@pytest.mark.teaching
 def test_each_path_of_disabled_exercises_returns_404_with_the_setting(disabled):
     for route in Gateway().exercises.routes():
         path = re.sub("<[a-z]+>", "1", route.path)

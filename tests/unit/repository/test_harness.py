@@ -25,6 +25,7 @@ def test_isolation_leaves_no_way_to_the_users_cluster_cache_or_proxy(tmp_path, m
         assert environment.CACHE_NAME in find_user_cache().parts
 
 
+@pytest.mark.teaching
 def test_each_allowed_skip_names_a_test_that_exists():
     for entry in scheduling.read_list(skips.ALLOWED_SKIPS):
         path, _, function = entry.partition("[")[0].partition("::")

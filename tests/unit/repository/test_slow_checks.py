@@ -19,6 +19,7 @@ def test_each_check_is_a_part_of_the_release_or_in_the_table():
     assert {*parts, *in_table} == {line.split()[0] for line in listing.splitlines()}
 
 
+@pytest.mark.teaching
 def test_each_pattern_of_the_table_names_a_file():
     patterns = [pattern for rule in RULES for pattern in rule.patterns]
     assert [pattern for pattern in patterns if not any(ROOT.glob(pattern))] == []

@@ -133,6 +133,7 @@ def test_a_strangers_body_is_not_read(
     assert gateway.observer.responses == [("other", stranger)]
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize(("method", "path", "stranger", "limited", "kind"), ENTRANCES)
 def test_nor_is_one_of_a_tenant_over_its_rate(
     gateway: Gateway, site: BoundedSite, method: str, path: str, stranger: int, limited: int, kind: str
@@ -171,6 +172,7 @@ def test_no_spelling_of_a_path_leads_around_it(gateway: Gateway, path: str) -> N
     assert isinstance(refused, Reply) == routed
 
 
+@pytest.mark.teaching
 @pytest.mark.parametrize("path", sorted(STUDENTS))
 def test_no_body_is_read_without_a_students_credential(
     gateway: Gateway, site: BoundedSite, path: str
@@ -180,6 +182,7 @@ def test_no_body_is_read_without_a_students_credential(
     assert (status, site.body_bytes) == (401, 0)
 
 
+@pytest.mark.teaching
 def test_every_endpoint_that_takes_a_body_is_looked_at(gateway: Gateway) -> None:
     """Compare with the route table, so that no `POST` or `PUT` can be forgotten."""
     takers = {

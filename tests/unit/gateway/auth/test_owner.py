@@ -43,6 +43,7 @@ def test_a_route_that_declares_nothing_needs_the_token_and_says_where_it_is():
     assert gateway.fetch("GET", "/new", headers=AS_OWNER)[1] == b"secret"
 
 
+@pytest.mark.teaching
 def test_a_gateway_with_tenants_has_no_owner():
     gateway = Gateway(GatewaySettings(allow_anonymous=True))
     gateway.access.replace([Token(name="ann", sha256=digest_of("ann"))])

@@ -34,6 +34,7 @@ def write_store(state, *jobs):
         add(JobStore(engine), *jobs)
 
 
+@pytest.mark.teaching
 def test_an_unused_file_with_data_is_reported_until_it_is_gone(tmp_path, clock):
     write_store(tmp_path, job("a"))
     read_status = watch(tmp_path, clock)
@@ -44,11 +45,13 @@ def test_an_unused_file_with_data_is_reported_until_it_is_gone(tmp_path, clock):
     assert read_status() == HEALTHY
 
 
+@pytest.mark.teaching
 def test_a_file_with_only_generated_keys_is_not_reported(tmp_path, clock):
     write_store(tmp_path)
     assert watch(tmp_path, clock)() == HEALTHY
 
 
+@pytest.mark.teaching
 def test_the_file_that_a_gateway_uses_is_not_reported(tmp_path, clock):
     write_store(tmp_path, job("a"))
     assert watch(tmp_path, clock, shared=False)() == HEALTHY

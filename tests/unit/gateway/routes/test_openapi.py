@@ -162,6 +162,7 @@ def _values(told: Any, key: str) -> list[Any]:
     return own + [found for each in told.values() for found in _values(each, key)]
 
 
+@pytest.mark.teaching
 def test_the_editors_answers_describe_the_header_x_busy() -> None:
     paths = {
         path
