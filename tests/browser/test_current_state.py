@@ -225,9 +225,10 @@ def test_a_teacher_revokes_an_invitation_and_copies_a_course(browser, cluster, u
 
 
 def test_the_marks_of_late_work_are_shown_after_the_penalty(page):
-    script = """return import('/pages/marks.js').then(({drawMarks}) => [false, true].map(late => drawMarks(
-        {late, marks: {points: {Design: 3}, comments: []}}, {manual: {Design: 4}, rules: {late_penalty: 20}}
-    )[0].textContent))"""
+    script = """return import('/pages/marks.js').then(({drawMarks}) => [undefined, {Design: 2.4}].map(
+        marks_after_penalty => drawMarks(
+            {marks_after_penalty, marks: {points: {Design: 3}, comments: []}}, {manual: {Design: 4}}
+        )[0].textContent))"""
     assert page.script(script) == ["Design3 / 4", "Design2.4 / 4 (3 before the penalty)"]
 
 
