@@ -23,8 +23,11 @@ END = "=== end of block ==="
 UPGRADE_STEPS: dict[str, tuple[tuple[str, str], ...]] = {}
 """By page, the changelog's steps for today's command: a text, and what replaces its first occurrence."""
 
-REMOVED_WARNINGS = ("warning: assignment.yml: rules: `java.util.Arrays.sort` has equivalents",)
-"""The starts of documented warnings that today's command no longer prints, as the changelog says."""
+REMOVED_LINES = (
+    "warning: assignment.yml: rules: `java.util.Arrays.sort` has equivalents",
+    "Students see the names and verdicts of all tests",
+)
+"""The starts of documented lines that today's command no longer prints, as the changelog says."""
 
 PRELUDE = r"""
 set -euo pipefail
@@ -112,7 +115,7 @@ def run_page(page, cluster, work, *, old_client):
         f"not printed: {line.strip()}"
         for (_, printed), part in zip(steps, parts[:-1], strict=False)
         for line in _find_missing(printed.replace(":8888", f":{cluster.http_port}"), part)
-        if old_client or not line.strip().startswith(REMOVED_WARNINGS)
+        if old_client or not line.strip().startswith(REMOVED_LINES)
     ]
     if len(parts) <= len(steps):
         failures.append(f"line {steps[len(parts) - 1][0].line}: exit status {done.returncode}")
