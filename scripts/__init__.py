@@ -1,1 +1,1 @@
-"""What `make` and the Vagrantfile run. As a regular package, it can't be hidden by an installed `scripts`."""
+"""The scripts of `make` and the Vagrantfile. No installed `scripts` can hide this regular package."""

@@ -1,4 +1,4 @@
-"""What `publish` and `grade` ask a hurried teacher, on a real cluster: crashes, equivalents, hidden tests."""
+"""The questions of `publish` and `grade`, on a real cluster: crashes, equivalents and hidden tests."""
 
 import json
 import uuid

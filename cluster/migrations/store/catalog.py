@@ -1,4 +1,4 @@
-"""What a step of a migration gets: a function that runs statements, and the store's schema."""
+"""The arguments of a migration's step: a function that runs statements, and the store's schema."""
 
 from __future__ import annotations
 

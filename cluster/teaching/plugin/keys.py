@@ -1,4 +1,4 @@
-"""What teaching adds to `javacluster keys`, whose module describes these names."""
+"""Teaching's additions to `javacluster keys`, whose module describes these names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What students and the practice link learn of hidden tests that are not sealed."""
+"""Students and the practice link learn little of hidden tests, even if these are not sealed."""
 
 import json
 
