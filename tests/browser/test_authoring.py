@@ -117,6 +117,11 @@ REFLECTING = (
 )
 
 
+def choose(page, words):
+    """Select the answer to a doubt that has these words."""
+    next(label for label in page.all(".doubt label") if words in label.text).click()
+
+
 @pytest.mark.lengthy
 def test_check_offers_a_doubt_as_a_choice_and_writes_the_answer(browser, url):
     page = AuthorPage.start(browser, url)
@@ -127,12 +132,33 @@ def test_check_offers_a_doubt_as_a_choice_and_writes_the_answer(browser, url):
     page.click("Publish")
     page.wait_for("#refusal h2", "Decide 1 doubt")
     assert (page.all("dialog"), list_barriers(page)) == ([], [])
-    assert len(page.all(".doubt input")) > 1
+    assert (len(page.all(".doubt input")) > 1, page.all(".doubt input:checked")) == (True, [])
+    choose(page, "reflection")
     page.click("Apply and check again")
     page.wait_for("#passed", "Ready to publish")
     page.select("Other files")
     page.wait_for(".cm-content", "reflection")
     assert "# Each test is worth 1 point" in page.text(".cm-content")
+
+
+@pytest.mark.lengthy
+def test_an_edit_withdraws_the_doubts_and_their_chosen_answers(browser, url):
+    template = read_template("output")
+    page = AuthorPage.start(browser, url)
+    page.begin(TEMPLATES["output"])
+    page.select("Solution")
+    page.wait_for(".cm-content", "class Sum")
+    page.paste(template["solution/Sum.java"].decode().replace("Sum", "Largest"))
+    page.click("Check")
+    page.wait_for("#refusal .doubt", "unclear_main")
+    choose(page, "leave_out")
+    page.select("Starter code")
+    page.wait_for(".cm-content", "class Sum")
+    page.paste(template["Sum.java"].decode().replace("Sum", "Largest"))
+    page.wait_for("#refusal", "Check again")
+    assert not any(each.is_displayed() for each in page.all(".doubt"))
+    page.click("Check again")
+    page.wait_for("#public-files", "Largest.java")
 
 
 @pytest.mark.lengthy
@@ -144,7 +170,7 @@ def test_check_asks_about_starter_code_with_most_points_and_shows_its_points(bro
     page.paste(read_template("calls")["solution/Words.java"].decode().replace("AEIOU", ""))
     page.click("Publish")
     page.wait_for("#refusal .doubt", "2 of 3 points")
-    page.all(".doubt input")[1].click()  # students are meant to get these points
+    choose(page, "meant to get these points")
     page.click("Apply and check again")
     page.wait_for("#passed", "The starter code earns 2 of 3 points")
     page.click("Publish")
@@ -170,21 +196,22 @@ def test_forbidden_use_costs_no_attempt_and_waits_for_the_owners_answer(browser,
         student.click("Submit")
         student.click("Submit now")
         student.wait_for("#compiler", "Counter.java:16")
-        student.wait_for("#rules", "Your teacher will decide")
+        student.wait_for("#attempts", "restricted")
         assert "1 of 1 left" in student.text("#rules")
 
+    page.until(lambda: teacher.find(name).in_doubt, "the plain run has found the doubt")
     page = AuthorPage.start(browser, url)
     page.wait_for("#exercise-list", "to decide")
     page.click(name)
     page.wait_for("#students", "in doubt")
     page.click("Decide…")
     page.wait_for("dialog .doubt", "Affects Ann Lee")
-    page.all("dialog .doubt input")[1].click()  # the task allows it
+    page.all("dialog .doubt select option")[1].click()  # allow it for this student
     page.click("Edit with these answers")
     page.wait_for("#passed", "Ready to publish")
     page.publish()
     page.click("Regrade…")
-    page.wait_for("#effects", "Higher: 1 student.")
+    page.wait_for("#effects", "With a grade afterwards: 1.")
     page.click("Apply")
     page.until(lambda: page.column("Grade") == ["3 / 3"], "the attempt has its points")
     assert page.text("#doubts") == ""

@@ -26,6 +26,7 @@ from cluster.wire.layout_health import DatabaseHealth, DatabaseHostHealth
 from frontend.http_types import list_types
 from tests.documentation.assignment_yml import assignment_page
 from tests.documentation.configuration import configuration_page
+from tests.documentation.doubts import doubts_page
 from tests.documentation.environment import environment_page
 from tests.documentation.hints import hints_page
 from tests.documentation.markdown import GENERATED, format_table, read_attributes, to_cell
@@ -320,6 +321,7 @@ STATIC = {
     "assignment-yml.md": assignment_page,
     "configuration.md": configuration_page,
     "environment.md": environment_page,
+    "doubts.md": doubts_page,
     "hints.md": hints_page,
     "python.md": python_page,
 }

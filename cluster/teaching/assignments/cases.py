@@ -28,8 +28,9 @@ from cluster.limits import MIB
 from cluster.projects.data_files import NamedPaths, list_words
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import ENDING, expected_path
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Call, Case, OutputFile, ProvidedFiles, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, STDOUT, InlineTest, Settings
@@ -99,7 +100,7 @@ def offer_no_points(settings: Settings, names: Iterable[str], subject: str = "")
     """
     confirmed = confirm(subject, "").settings if subject else {}
     change = {"points": dict.fromkeys(map(glob.escape, names), 0), **confirmed}
-    return [] if settings.groups else [Omission("Give no points for that", change)]
+    return [] if settings.groups else [Answer("Give no points for that", change)]
 
 
 def _is_named_like(path: str, other: str) -> bool:
@@ -159,9 +160,13 @@ class CaseReader:
         if len(pairs) > 1 and not self._has_solution:  # a solution's run shows whether it is a valid test
             for pair in (each for each in pairs if each.output in written):
                 subject = f"{pair.output} is an expected output"
-                cause = f"{pair.output} is the expected output for {pair.input}, but a run may have left it"
-                keep = confirm(subject, "The two are a test")
-                self.warnings.append(Doubt(cause, (*offer_no_points(settings, [pair.name], subject), keep)))
+                cause = (
+                    f"{pair.output} counts as the expected output for {pair.input}. Programs also write a "
+                    "file of that name, so it may be left over from a run"
+                )
+                keep = confirm(subject, "The two files are a test")
+                answers = (*offer_no_points(settings, [pair.name], subject), keep)
+                self.warnings.append(Doubt(cause, answers, code=codes.UNCLEAR_TEST_FILE))
         is_beside_tests = self._has_solution and (pairs or list_calls(settings))
         self._strays = [
             path
@@ -206,17 +211,19 @@ class CaseReader:
         """
         named = NamedPaths(literals, [*self._strays, *self._siblings])
         if unused := [path for path in self._strays if not named.has(path)]:
-            as_test = Answer("Add its expected output")
+            as_test = Answer("It is a test: add its expected output")
             if self._has_solution:
                 as_test = Answer("It is a test, and the solution defines its output", {"inputs": unused})
-            answers = (confirm(f"no test has {' '.join(unused)}", "It is no test", Omission), as_test)
-            cause = f"{abbreviate(unused)} is named like an input, and has no output"
-            self.warnings.append(Doubt(cause, answers))
+            answers = (confirm(f"no test has {' '.join(unused)}", "It is no test"), as_test)
+            cause = f"{abbreviate(unused)} is named like the input of a test, but has no expected output"
+            self.warnings.append(Doubt(cause, answers, code=codes.UNCLEAR_TEST_FILE))
         if unused := [path for path in self._siblings if not (named.has(path) or self._is_data(path))]:
             rename = Answer("It is an expected output: name it like its input, as 1.out for 1.in")
-            keep = confirm(f"{unused[0]} is no output", "The solution defines the outputs")
-            cause = f"{abbreviate(unused)} is named after a test, whose output the solution would define"
-            self.warnings.append(Doubt(cause, (rename, keep)))
+            keep = confirm(
+                f"{unused[0]} is no output", "It is no output: compare with what the solution prints"
+            )
+            cause = f"{abbreviate(unused)} may be the expected output of a test, but is not used as that"
+            self.warnings.append(Doubt(cause, (rename, keep), code=codes.UNCLEAR_TEST_FILE))
 
     def create_case(self, pair: Pair, read: Callable[[str], bytes]) -> Case:
         """Return the test of an input file. `read` returns the content of each of its files.
@@ -295,10 +302,8 @@ class CaseReader:
         if unchecked and not self._is_judged and settings.expected is UNSET:
             step = Answer("Give each its `expected`, or put your solution into the folder `solution`")
             accept = Answer("Programs need only end without an error", {"expected": "any"})
-            # A driver may check the submission itself, and fail with an exception.
-            has_drivers = all(test.main_class for test in settings.tests if test.expected is UNSET)
             cause = f"tests without `expected` accept any output ({abbreviate(unchecked)})"
-            self.warnings.append(Doubt(cause, (accept, step) if has_drivers else (step, accept)))
+            self.warnings.append(Doubt(cause, (step, accept), code=codes.FREE_POINTS))
         contains = settings.comparison.mode == "contains"
         return tuple(attrs.evolve(case, contains=contains) for case in self._assign_main_classes(cases))
 

@@ -43,8 +43,7 @@ def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[
     ]
     if not _may_suggest(grade, rubric, rubric.environment):
         return lines
-    slowest_s = max(test.time_s for test in grade.tests)
-    suggested_s = math.ceil(MULTIPLIER * slowest_s + COLD_JVM_S)
+    slowest_s, suggested_s = _suggest_limit(grade)
     if suggested_s < limit_s and rubric.assignment.tests:
         queue = queue or JobQueue(rubric.assignment.title, InMemory())
         suggested_s = yield from queue.run(_verify_limit(rubric, rubric.environment, suggested_s))
@@ -54,12 +53,30 @@ def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[
             f"The solution's slowest test takes {slowest_s:.2f} s. With {setting} "
             f"in assignment.yml, a loop costs {runs * suggested_s} s"
         )
-    elif MULTIPLIER * slowest_s > limit_s and not rubric.assignment.tests:  # those have only wall times
-        lines.append(
-            f"The solution's slowest test takes {slowest_s:.2f} s, so a slower right submission may fail. "
-            f"{setting} in assignment.yml allows {MULTIPLIER} times as much"
-        )
-    return lines
+    return [*lines, *warn_of_tight_limit(grade)]
+
+
+def warn_of_tight_limit(grade: Grade) -> list[str]:
+    """Return a line if the solution's grade shows that the limit may fail right submissions."""
+    rubric = grade.rubric
+    if rubric is None or rubric.environment is None or rubric.assignment.tests:  # those have only wall times
+        return []
+    if not grade.tests or not _may_suggest(grade, rubric, rubric.environment):
+        return []
+    slowest_s, suggested_s = _suggest_limit(grade)
+    if MULTIPLIER * slowest_s <= rubric.limits["cpu_s"]:
+        return []
+    setting = offer_section("limits", rubric.assignment.settings.limits, cpu_s=suggested_s)
+    return [
+        f"The solution's slowest test takes {slowest_s:.2f} s, so a slower right submission may fail. "
+        f"{setting} in assignment.yml allows {MULTIPLIER} times as much"
+    ]
+
+
+def _suggest_limit(grade: Grade) -> tuple[float, int]:
+    """Return the time of the solution's slowest test, and a limit that leaves room for slower programs."""
+    slowest_s = max(test.time_s for test in grade.tests)
+    return slowest_s, math.ceil(MULTIPLIER * slowest_s + COLD_JVM_S)
 
 
 def count_runs(rubric: Rubric) -> int:

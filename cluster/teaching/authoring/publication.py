@@ -13,8 +13,9 @@ from cluster.formatting import abbreviate
 from cluster.teaching.assignments.attachments import attach_files
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.statement_files import read_statement
-from cluster.teaching.assignments.student_files import add_empty_starters, select_student_files
+from cluster.teaching.assignments.student_files import add_empty_starters, describe_references
 from cluster.teaching.assignments.zipped import name_origin, unpack_assignment
+from cluster.teaching.authoring.starter_calls import check_starter_methods
 from cluster.teaching.authoring.starter_points import doubt_starter
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
@@ -78,7 +79,7 @@ def _prepare(
     # These keys only steer the publication, so they must not make two versions differ.
     settings = msgspec.structs.replace(assignment.settings, name="", show=(), keep_files=False)
     assignment = attrs.evolve(assignment, settings=settings).as_exercise(shown)
-    assignment = select_student_files(assignment)
+    assignment = assignment.with_warnings(*describe_references(assignment))
     if on_read:
         on_read(assignment)
     reference = Submission(Student("the solution"), assignment.solution, is_reference=True)
@@ -108,6 +109,7 @@ def _prepare(
     notices: list[Notice] = [
         *grade.doubts,
         *doubt_starter(grade.rubric),
+        *check_starter_methods(grade.rubric.assignment),
         *warnings,
         *unshown,
         *describe_missing_in_run(version.rubric.assignment, read_solution(assignment)),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from cluster.formatting import abbreviate, number
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.baseline import STARTER_IS_COMPLETE
@@ -36,7 +37,7 @@ def doubt_starter(rubric: Rubric) -> Iterator[Doubt]:
         Answer("Delete from it what students write, or add tests that it fails"),
         confirm("the starter code earns more than half", "Students are meant to get these points"),
     )
-    yield Doubt(f"students may get a part of the solution: {cause}", answers)
+    yield Doubt(f"students may get a part of the solution: {cause}", answers, code=codes.FREE_POINTS)
 
 
 def _format_score(rubric: Rubric) -> str:

@@ -23,13 +23,14 @@ from cluster.formatting import shown
 from cluster.teaching.api.gradebook import Score
 from cluster.teaching.assignments.folder import read_assignment
 from cluster.teaching.assignments.packages.expectations import needs_all_tests
+from cluster.teaching.assignments.time_limit import warn_of_tight_limit
 from cluster.teaching.class_grading.reports.platform_scale import adopt_scale
 from cluster.teaching.class_grading.reports.results_folder import STATE, retire_import_files, write_results
 from cluster.teaching.class_grading.reports.spool import GradeSpool
 from cluster.teaching.class_grading.students.matching import add_statuses
 from cluster.teaching.class_grading.students.submissions import find_submissions
+from cluster.teaching.cli import grade_check, grade_package
 from cluster.teaching.cli import grade_output as output
-from cluster.teaching.cli import grade_package
 from cluster.teaching.cli.assignment_files import announce_assignment, pass_source
 from cluster.teaching.cli.csv_files import decimal_option, select_dialect
 from cluster.teaching.cli.exercises.class_lists import id_option, load_for_grading
@@ -39,8 +40,7 @@ from cluster.teaching.cli.grade_output import print_grades_as_json
 from cluster.teaching.cli.grade_remarks import ClassRemarks
 from cluster.teaching.cli.printing import print_advice
 from cluster.teaching.client.exercises import Link, parse_link
-from cluster.teaching.scoring.feedback import points_of
-from cluster.teaching.scoring.model.assignment import Assignment, Role
+from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import list_notes
 from cluster.teaching.scoring.model.problem import ContestProblem
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -90,8 +90,15 @@ class _PathOrLink(click.Path):
 @click.option(
     "--check",
     is_flag=True,
-    help="Grade nobody: list each file with its role and each test with its points, and run the solution. "
+    help="Grade nobody: run the solution, and show the tests, what students write, and what stays secret. "
     "For a problem package: run the jury's Java solutions, and verify their verdicts.",
+)
+@click.option(
+    "--verbose",
+    "-v",
+    is_flag=True,
+    help="List each file with its role. With --check, also show the outputs that the solution defines, and "
+    "what an endless loop costs.",
 )
 @click.option(
     "--run-validators",
@@ -123,6 +130,7 @@ def grade(
     *,
     again: bool,
     check: bool,
+    verbose: bool,
     run_validators: bool,
     no_share_jvm: bool,
     unprotected: bool,
@@ -172,24 +180,17 @@ def grade(
         found = add_statuses(listed, found)
         warnings = [*listed.warnings, *warnings]
     output.print_summary(model, found)
-    roles_are_known = check or not model.select(Role.UNDECIDED)
-    if roles_are_known:
-        output.print_roles(model, model)
     if model.problem:
         grade_package.print_rules(model.problem, model.settings)
-    elif check:
-        from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
-
-        output.print_files(label_statement_files(model))
     named = ",".join(gateways)
     gateway = choose_for_link(named, target.link.gateway) if target else named
     gateway = gateway or local_cluster(directory).gateway_url
     announce_assignment(model, is_zipped=source != assignment)
     ctx.with_resource(explain_jdk_wait(gateway))
     if check and model.problem:
-        ctx.exit(_check_package(gateway, model, model.problem, folder, again=again))
+        ctx.exit(_check_package(gateway, model, model.problem, folder, again=again, verbose=verbose))
     if check:
-        ctx.exit(_check(gateway, model, folder, again=again))
+        ctx.exit(_check(gateway, model, folder, again=again, verbose=verbose))
     with tempfile.NamedTemporaryFile() as file:
         grades = GradeSpool(file)
         scores = []
@@ -205,15 +206,15 @@ def grade(
             output.print_warnings([*unprinted, *retire_import_files(folder)])
             raise
         if rubric := grades[0].rubric:
-            if not roles_are_known:
-                output.print_roles(model, rubric.assignment)
+            output.print_students_files(rubric.assignment)
+            if verbose:
+                grade_check.print_files(rubric.assignment)
             warnings += list_notes(rubric.warnings)
             if model.problem:
                 grade_package.print_limits(rubric.limits)
             else:
                 output.print_points(rubric)
         remarks = ClassRemarks(grades)
-        warnings += remarks.find_changed_tests()
         doubts = collect_doubts(grades)
         causes = [f"No grades until you decide this: {each.cause}" for each in doubts if not each.students]
         warnings += write_results(
@@ -249,27 +250,22 @@ def _find_exercise(
     return target
 
 
-def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool) -> int:
+def _check(gateway: str, assignment: Assignment, folder: Path, *, again: bool, verbose: bool) -> int:
     """Verify the assignment, print its tests, and return the exit status."""
     student = Student("the solution" if assignment.solution else "an empty submission")
     reference = Submission(student, assignment.solution, is_reference=True)
     (result,) = _grade_all(gateway, assignment, [reference], folder, again=again)
-    if result.rubric:
-        output.print_outputs(result.rubric.assignment)
-    output.print_tests(result)
+    assert result.rubric is not None  # noqa: S101 (for the type checker)
+    grade_check.print_check(result, result.rubric, verbose=verbose)
     print_grades_as_json(assignment, folder, [result])
-    click.echo(f"{result.name.capitalize()} has {points_of(result)}")
-    _print_time_advice(gateway, result)
-    output.print_warnings(result.rubric.warnings if result.rubric else ())
-    if not assignment.solution:
-        remedy = "put yours into the folder `solution`"
-        output.print_warnings([f"There is no solution to verify the tests: {remedy}"])
+    _print_time_advice(gateway, result, verbose=verbose)
+    output.print_warnings(result.rubric.warnings)
     require_certainty(result.doubts, assignment.settings)
     return EXIT_CHECK_FAILED if assignment.solution and result.points != result.points_max else 0
 
 
 def _check_package(
-    gateway: str, assignment: Assignment, problem: ContestProblem, folder: Path, *, again: bool
+    gateway: str, assignment: Assignment, problem: ContestProblem, folder: Path, *, again: bool, verbose: bool
 ) -> int:
     """Run the jury's Java solutions, print their verdicts, and return the exit status."""
     if not problem.solutions:
@@ -283,16 +279,16 @@ def _check_package(
     submissions = [submission_of(solution) for solution in problem.solutions]
     grades = list(_grade_all(gateway, assignment, submissions, folder, again=again))
     agree = grade_package.print_check(problem, grades)
-    _print_time_advice(gateway, grades[0])
+    _print_time_advice(gateway, grades[0], verbose=verbose)
     print_grades_as_json(assignment, folder, grades)
     output.print_warnings(grades[0].rubric.warnings if grades[0].rubric else ())
     require_certainty(grades[0].doubts, assignment.settings)
     return 0 if agree else EXIT_CHECK_FAILED
 
 
-def _print_time_advice(gateway: str, reference: Grade) -> None:
+def _print_time_advice(gateway: str, reference: Grade, *, verbose: bool) -> None:
     cluster = client.Client(gateway, token=client.token_of_environment() or "")
-    print_advice(cluster.advise_time_limit(reference))
+    print_advice(cluster.advise_time_limit(reference) if verbose else warn_of_tight_limit(reference))
 
 
 def _default_results_folder(assignment: Path) -> Path:
@@ -313,9 +309,10 @@ def _grade_all(
 ) -> Iterator[Grade]:
     """Yield the grade of each submission, and show the progress."""
     done = 0
+    is_class = not all(each.is_reference for each in submissions)
     with (
         closing(_open_store(folder, again=again)) as store,
-        output.ProgressDisplay(len(submissions)) as progress,
+        output.ProgressDisplay(len(submissions), lists_grades=is_class) as progress,
     ):
 
         def pause(seconds: float) -> None:

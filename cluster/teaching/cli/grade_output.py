@@ -11,34 +11,35 @@ import click
 import msgspec
 
 from cluster.cli.json_output import print_json, wants_json
-from cluster.formatting import abbreviate, number, pluralize, shown
+from cluster.formatting import number, pluralize, shown
+from cluster.source.java_text import ENDING
 from cluster.teaching.cli import printing
 from cluster.teaching.cli.grade_remarks import ClassRemarks
 from cluster.teaching.cli.printing import FILE_WIDTH, print_table
 from cluster.teaching.scoring.feedback import points_of
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Notice, list_notes
+from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.offers import offer
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.prompt_hints import guess_prompts
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weights import describe_points
+from cluster.teaching.scoring.tasks.visible_part import read_solution
 
 _FAILURE_MAX = 200
 """Characters of a failure in the table. The student's feedback has the whole message."""
 
 _ACRONYMS = frozenset({"lti", "ilias", "vpl"})
-_ROLE_LABELS = {
-    Role.STUDENT: "students write",
-    Role.PROVIDED: "provided",
-    Role.FALLBACK: "provided if missing",
-    Role.LIBRARY: "libraries",
-    Role.DATA: "data",
-}
+
+_WRITTEN = frozenset({FileReason.IN_SETTINGS, FileReason.CHANGED_BY_SOLUTION, FileReason.TESTED_BY})
+"""The reasons that show that a source is the students' task, and not only a part of their project."""
+_NAMES_MAX = 6
 
 
 def print_summary(assignment: Assignment, submissions: Sequence[Submission]) -> None:
@@ -56,15 +57,19 @@ def print_summary(assignment: Assignment, submissions: Sequence[Submission]) -> 
     click.echo(f"  layout: {assignment.layout}{release}")
 
 
-def print_roles(planned: Assignment, final: Assignment) -> None:
-    """Print the files of each role, and those whose role the submissions decide."""
-    roles = {file.path: file.role for file in final.files}
-    roles |= {source.path: Role.PROVIDED for source in final.locked}
-    lists = {label: [path for path in roles if roles[path] is role] for role, label in _ROLE_LABELS.items()}
-    lists["decided by the submissions"] = [source.path for source in planned.select(Role.UNDECIDED)]
-    for label, paths in lists.items():
-        if names := [path.rpartition("/")[2] for path in paths]:
-            click.echo(shown(f"  {label}: {abbreviate(names)}"))
+def print_students_files(assignment: Assignment) -> None:
+    """Print the sources that students write."""
+    starter = assignment.select(Role.STUDENT)
+    paths = [source.path for source in starter if source.reason in _WRITTEN]
+    supplied = assignment.list_types(*Role)
+    paths += sorted(name + ENDING for name in collect_types(read_solution(assignment)) - supplied)
+    others = [source.path for source in starter if source.reason not in _WRITTEN]
+    if names := [path.rpartition("/")[2] for path in paths or others]:
+        more = f" and {len(names) - _NAMES_MAX} more" if len(names) > _NAMES_MAX else ""
+        changeable = (
+            f"; they may also change {pluralize(len(others), 'other file')}" if paths and others else ""
+        )
+        click.echo(shown(f"  students write: {', '.join(names[:_NAMES_MAX])}{more}{changeable}"))
 
 
 def print_warnings(warnings: Iterable[Notice]) -> None:
@@ -87,33 +92,15 @@ def print_outputs(assignment: Assignment) -> None:
     for case in cases:
         lines = [*describe_input(case).splitlines(), *describe_expected(case)]
         click.echo(shown("\n".join([f"  {case.name}", *(f"    {line}" for line in lines)])))
-    prompts = {tuple(guess_prompts(assignment, case)) for case in cases if not case.call}
+    print_prompt_advice(assignment)
+
+
+def print_prompt_advice(assignment: Assignment) -> None:
+    """Offer `prompts` if all outputs that the solution defines begin with the same ones."""
+    derived = [case for case in assignment.cases if case.is_derived]
+    prompts = {tuple(guess_prompts(assignment, case)) for case in derived if not case.call}
     if len(prompts) == 1 and (common := prompts.pop()):
         click.echo(shown(f"If students may word prompts differently, write {offer('prompts', common)}"))
-
-
-def print_files(assignment: Assignment) -> None:
-    """Print every file with its role."""
-    rows = ((file.path, str(file.role), file.describe_reason()) for file in assignment.files)
-    print_table([("FILE", "ROLE", "REASON"), *rows])
-
-
-def print_tests(grade: Grade) -> None:
-    """Print every test with its points, and its verdict for one submission."""
-    rows = [("TEST", "POINTS", "", grade.name.upper())]
-    for test, is_grouped in grade.list_tests():
-        points = "-" if is_grouped else number(test.points_max)
-        rows.append((test.key, points, "hidden" if test.hidden else "", f"{test.verdict} {test.message}"))
-    print_table(rows)
-    if groups := [
-        (group.name, number(group.points), abbreviate([grade.tests[at].key for at in group.members]))
-        for group, _share in grade.groups
-    ]:
-        print_table([("GROUP", "POINTS", "TESTS THAT MUST ALL PASS"), *groups])
-    if parts := [(part.name, number(part.points_max), part.summary) for part in grade.further_parts]:
-        print_table([("PART", "POINTS", grade.name.upper()), *parts])
-    if grade.rubric:
-        print_points(grade.rubric)
 
 
 def print_grades(grades: Sequence[Grade], remarks: ClassRemarks) -> None:
@@ -157,8 +144,9 @@ def _first_failure(grade: Grade) -> str:
 class ProgressDisplay:
     """The progress of grading: a bar on a terminal, else a line for each submission."""
 
-    def __init__(self, total: int) -> None:
+    def __init__(self, total: int, *, lists_grades: bool = True) -> None:
         self._total = total
+        self._lists_grades = lists_grades
         self._done = 0
         self._waiting = False
         self._live = sys.stderr.isatty()
@@ -186,7 +174,7 @@ class ProgressDisplay:
         text = shown(f"{each.name}: {points_of(each)}")
         if self._live:
             self._bar.update(self._task, advance=1, description=text)
-        else:
+        elif self._lists_grades:
             click.echo(f"{self._done} of {self._total}: {text}", err=True)
 
     def wait(self, why: str) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 
-from cluster.formatting import NAMED_MAX, abbreviate
+from cluster.formatting import NAMED_MAX
 from cluster.teaching.scoring.points.grades import Grade
 
 
@@ -16,15 +16,12 @@ class ClassRemarks:
         self._count = 0
         self._notes: defaultdict[str, list[str]] = defaultdict(list)
         self._troubles: defaultdict[str, list[str]] = defaultdict(list)
-        self._changed_tests: defaultdict[str, list[str]] = defaultdict(list)
         self.unfinished: list[str] = []
         """The students with a test that the cluster did not finish."""
         for grade in grades:
             self._count += 1
             for note in dict.fromkeys(grade.notes):
                 self._notes[note].append(grade.name)
-            for file in grade.changed_tests:
-                self._changed_tests[file].append(grade.name)
             if grade.points is None and not grade.doubts:
                 self._troubles[grade.trouble].append(grade.name)
                 if grade.inconclusive:
@@ -39,15 +36,6 @@ class ClassRemarks:
         for note, names in self._notes.items():
             if len(names) > 1:
                 yield f"{self._name(names)}: {note}"
-
-    def find_changed_tests(self) -> Iterator[str]:
-        """Yield a warning if submissions have other versions of the assignment's test classes."""
-        names = list(dict.fromkeys(name for each in self._changed_tests.values() for name in each))
-        if names:
-            yield (
-                f"{self._name(names)}: changed {abbreviate([*self._changed_tests])}. The students' versions "
-                "are not graded, only yours runs. To grade tests that students write, add a folder `faulty`"
-            )
 
     def list_ungraded(self) -> Iterator[str]:
         """Yield who has no grade. A reason that only one student has is in the table."""

@@ -275,7 +275,7 @@ PROBLEMS = {
     ),
     "style that cannot be checked": Problem(
         "style",
-        "Checkstyle's plugin: name a file in `style: {config: …}`.",
+        "Checkstyle's plugin: name a file in `style: {config: …}`",
         {**PAIR, "assignment.yml": "style: true"},
         TWICE,
     ),

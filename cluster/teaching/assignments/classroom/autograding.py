@@ -19,6 +19,7 @@ from cluster.formatting import abbreviate
 from cluster.source.java_text import ENDING, find_main_classes
 from cluster.teaching.assignments.classroom.commands import Program, Reader, Unsupported, parse_command
 from cluster.teaching.assignments.classroom.javascript_regex import InvalidPattern, translate_regex
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Case
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.scheme import (
@@ -161,7 +162,7 @@ def read_classroom(documents: Mapping[str, bytes], sources: Mapping[str, str], r
 def doubt_file(path: str, problem: str, remedy: str) -> Doubt:
     """Return the doubt about a file of the course's grading that is not applied."""
     answers = (Answer(remedy), confirm(f"not applied: {path}", "Grade without it"))
-    return Doubt(f"{path} {problem}", answers)
+    return Doubt(f"{path} {problem}", answers, code=codes.OTHER_GRADER)
 
 
 def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
@@ -203,8 +204,9 @@ def _read_workflow(path: str, text: str, found: Classroom) -> list[_Test]:
         answers = [ignore, Answer("Put the tests that they add into the assignment, and set `points`")]
         if last == len(steps):  # the course computes its own score
             settings = {**ignore.settings, "points_per_invocation": True}
-            answers.insert(0, Answer("They count the passes in JUnit's report", settings))
-        found.warnings.append(Doubt(f"{path}: these steps are not applied: `{names}`", tuple(answers)))
+            answers.append(Answer("They give a point for each pass in JUnit's report", settings))
+        cause = f"{path} may add tests or points in steps that are not run here: `{names}`"
+        found.warnings.append(Doubt(cause, tuple(answers), code=codes.OTHER_GRADER))
     return tests
 
 

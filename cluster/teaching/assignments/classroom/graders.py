@@ -23,8 +23,9 @@ from cluster.teaching.assignments.classroom.autograding import (
     read_classroom,
 )
 from cluster.teaching.scoring.files.trees import entry_of
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.files import DOCUMENT_MAX, FILE_MAX, Entry
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, Settings
@@ -132,14 +133,14 @@ def _doubt_weights(path: str, content: bytes, sources: Collection[SourceFile]) -
             shares[name] = shares.get(name, 0) + entry["points"] / sum(counts[each] for each in classes)
     keep = Answer("The tests of each class share its points", {"points": {**shares, "*": 0}})
     if lost:
-        keep = Omission(f"{keep.meaning}, and nobody gets those of {', '.join(lost)}", keep.settings)
+        keep = Answer(f"{keep.meaning}, and nobody gets those of {', '.join(lost)}", keep.settings)
     answers = (
         *([keep] if shares else []),
         Answer(f"Write them under `points` or `groups` in {FILE}"),
-        confirm(f"not applied: {path}", "Ignore these weights: each test has its usual points", Omission),
+        confirm(f"not applied: {path}", "Ignore these weights: each test has its usual points"),
     )
     listed = f" ({', '.join(stated)})" if stated else ""
-    return Doubt(f"{path} states points{listed}, and is not applied", answers)
+    return Doubt(f"{path} states points{listed}, which are not applied", answers, code=codes.OTHER_GRADER)
 
 
 def _list_weighted(content: bytes) -> Iterator[dict[str, Any]]:

@@ -14,6 +14,7 @@ from cluster.teaching.assignments.packages import cms, icpc, overrides, polygon
 from cluster.teaching.assignments.packages.documents import list_repeated_keys
 from cluster.teaching.assignments.packages.files import ARCHIVES, TIME_LIMIT_FILE, Files, list_files
 from cluster.teaching.scoring.files.contents import is_valid_path
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, FileRole, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.file_reasons import FileReason
@@ -169,7 +170,8 @@ def read_files(files: Files, name: str) -> Assignment:
     doubts = list(overrides.check_scoring(problem, settings))
     if capitals := sorted(filter(_CAPITAL_INPUT.fullmatch, files)):
         answers = (Answer("Write `.in` and `.ans` in lower case"), Answer("Omit it", {"leave_out": capitals}))
-        doubts.append(Doubt(f"{abbreviate(capitals)} is no test", answers))
+        cause = f"{abbreviate(capitals)} is not run as a test, because its ending has capitals"
+        doubts.append(Doubt(cause, answers, code=codes.UNCLEAR_TEST_FILE))
     problem = overrides.apply_overrides(problem, settings, files)
     _check(problem)
     return Assignment(

@@ -12,6 +12,7 @@ from msgspec import UNSET, UnsetType
 from cluster.errors import ConfigError
 from cluster.source.java_text import ENDING
 from cluster.teaching.assignments.packages.files import Files
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Case
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.files import File
@@ -86,7 +87,8 @@ def check_scoring(problem: ContestProblem, settings: Settings) -> Iterator[Doubt
             Answer("Each test is worth one point, unless it states others", {"points": {}}),
             Answer("Keep the package's scoring: remove these keys"),
         )
-        yield Doubt("the package's scoring does not cover `tests` or `stop` in assignment.yml", answers)
+        cause = "assignment.yml has `tests` or `stop`, for which the package's own scoring gives no points"
+        yield Doubt(cause, answers, code=codes.OTHER_GRADER)
 
 
 def find_replaced(settings: Settings) -> Replaced:

@@ -13,8 +13,9 @@ from cluster.projects.plan import Decision, ModuleTests
 from cluster.projects.settings import BuildSettings
 from cluster.source.deselection import TaggedTest, deselect_tests
 from cluster.source.lexer import blank
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.points.rubric import has_named_points
 
@@ -35,12 +36,12 @@ def remove_annotations(assignment: Assignment) -> Assignment:
 
 
 def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) -> Assignment:
-    """Return the assignment without the tests that its builds exclude, and with warnings that name them."""
+    """Return the assignment without the tests that its builds exclude, and with doubts about unclear ones."""
     if not any(
         each.tags or each.filters or each.default_filter or each.skips_nested for each in builds.values()
     ):
         return assignment
-    code = assignment.select(Role.TEST, Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
+    code = assignment.select(Role.TEST, Role.PROVIDED, Role.FALLBACK, Role.STUDENT)
     texts = {source.path: source.text for source in code}
     test_files = {source.path for source in assignment.select(Role.TEST)}
     tests = ModuleTests(texts, test_files)
@@ -49,21 +50,22 @@ def select_tests(assignment: Assignment, builds: Mapping[str, BuildSettings]) ->
     counted = tests.declared
     excluded = list(filter(filters.excludes, counted))
     warnings = list(assignment.warnings)
-    if len(excluded) == len(counted):
-        warnings += filters.warn("its filters select no test, so all of them count", excluded)
-    elif excluded:
+    if 0 < len(excluded) < len(counted):  # filters that select no test are meant for something else
         texts = deselect_tests(texts, filters.excludes)
         counted = ModuleTests(texts, test_files).declared
         remaining = list(filter(filters.excludes, counted))
-        removed = [test for test in excluded if test not in remaining]
-        remark = "tests that it excludes do not count, unless `test_files` lists their file"
-        warnings += filters.warn(remark, removed)
-        warnings += filters.doubt("it excludes tests that can't be removed alone", remaining, counted)
+        warnings += filters.doubt(
+            "it excludes these tests, which can't be removed from their file", remaining, counted
+        )
 
     undecided = list(filter(filters.needs_unknown_tags, counted))
-    warnings += filters.doubt("its filters may exclude tests with computed tags", undecided, counted)
+    warnings += filters.doubt(
+        "it selects tests by tags, and these have tags that can't be read", undecided, counted
+    )
     overlooked = list(filter(filters.overlooks, counted))
-    warnings += filters.doubt("`mvn test` skips tests for the name of their class", overlooked, counted)
+    warnings += filters.doubt(
+        "`mvn test` skips these tests because of their class's name", overlooked, counted
+    )
     sources = [attrs.evolve(each, text=texts.get(each.path, each.text)) for each in assignment.sources]
     return attrs.evolve(assignment, sources=tuple(sources), warnings=tuple(warnings))
 
@@ -98,20 +100,17 @@ class _Filters:
         """Whether the build filters by tags, and those of a test can't be read from its source."""
         return bool(self._find_build(test).tags) and test.tags is None
 
-    def warn(self, remark: str, tests: list[TaggedTest]) -> list[str]:
-        """Return a warning that names the tests and their build file, if there are any tests."""
-        names = abbreviate([str(test) for test in tests])
-        return [f"{self._build_files[tests[0].file]}: {remark}: {names}"] if tests else []
-
     def doubt(self, remark: str, tests: list[TaggedTest], counted: Sequence[TaggedTest]) -> list[Doubt]:
         """Return a doubt whether these tests count. They do if no other test is counted."""
         if len(tests) in {0, len(counted)}:
             return []
         files = sorted({test.file for test in tests})
-        omit = Omission("They do not count", {"leave_out": files})
+        omit = Answer("They do not count", {"leave_out": files})
         if any(test.file in files and test not in tests for test in counted):
-            omit = Omission("They do not count: mark them with `@Disabled`")
-        return [Doubt(self.warn(remark, tests)[0], (Answer("They count", {"test_files": files}), omit))]
+            omit = Answer("They do not count: mark them with `@Disabled`")
+        answers = (Answer("They count", {"test_files": files}), omit)
+        cause = f"{self._build_files[tests[0].file]}: {remark}: {abbreviate([str(test) for test in tests])}"
+        return [Doubt(cause, answers, code=codes.SKIPPED_TESTS)]
 
     def _find_build(self, test: TaggedTest) -> BuildSettings:
         """Return a test's build, without the filters that a command such as `mvn -Dtest` replaces."""

@@ -10,6 +10,7 @@ import attrs
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.teaching.assignments.cases import offer_no_points
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.submission import Contents
@@ -92,11 +93,8 @@ def _warn(rubric: Rubric, grade: Grade) -> Iterator[Notice]:
     assignment = rubric.assignment
     tests = [test for item, test in zip(rubric.items, grade.tests, strict=True) if not item.unit]
     names_by_reason = defaultdict(list)
-    unknown = []
     for case, test in zip(assignment.cases, tests, strict=True):
-        if test.share is None:
-            unknown.append(f"{case.name} ({test.verdict.replace('_', ' ')})")
-        elif test.share and test.points_max:
+        if test.share and test.points_max:
             names_by_reason[_explain_pass(assignment, case)].append(case.name)
     passes_all = all(test.share for test in tests if test.points_max)
     for reason, names in names_by_reason.items() if grade.points else ():
@@ -110,9 +108,12 @@ def _warn(rubric: Rubric, grade: Grade) -> Iterator[Notice]:
                 Answer("Correct the test"),
                 confirm(f"doing nothing passes {' '.join(names)}", "Doing nothing is right there"),
             )
-            yield Doubt(cause, answers)
-    if unknown:
-        yield f"a program that does nothing gets no grade, for lack of a result in {abbreviate(unknown)}"
+            yield Doubt(cause, answers, code=codes.FREE_POINTS)
+    if unknown := [test.key for test in tests if test.share is None]:
+        yield (
+            f"a submission that prints nothing would get no grade, for lack of a result in "
+            f"{abbreviate(unknown)}: make your checker or interactor reject an empty output"
+        )
 
 
 def _explain_pass(assignment: Assignment, case: Case) -> str:

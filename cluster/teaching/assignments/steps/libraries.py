@@ -63,9 +63,9 @@ class Libraries:
         if any(dependency.scope == "runtime" for dependency in missing):
             raise ConfigError(f"{origin}: {error}") from error
         self.resolution_error = f"{origin}: {error}"
-        self.warnings.append(f"{origin}: the cluster's own libraries are used instead: {error}")
         if declared.dependencies and not missing:  # the cluster has a replacement for each
             return
+        self.warnings.append(f"{origin}: the cluster's own libraries are used instead: {error}")
         self.unresolved = self.resolution_error
         self.unresolved_groups += [dependency.group for dependency in missing]
         if declared.parent:  # a parent POM may declare further dependencies

@@ -13,8 +13,8 @@ import attrs
 
 from cluster.formatting import abbreviate
 from cluster.source.declarations import has_entry_point, list_classes
-from cluster.source.java_text import fingerprint
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, check_finished
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.file_reasons import FileReason
@@ -36,7 +36,7 @@ def name_fallback_driver(assignment: Assignment) -> Assignment:
 def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
     """If the solution's run starts a driver, make every submission's run start it."""
     cases = _select_without_main_class(assignment)
-    drivers = list(_list_drivers(assignment, solution))
+    drivers = list(_list_drivers(assignment))
     if not cases or not drivers:
         return assignment
     started = yield from _find_started_class(assignment, solution, cases[0], drivers)
@@ -44,11 +44,8 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
     if driver is None:
         doubts = _doubt_renamed_starter(assignment, solution, drivers) if assignment.is_exercise else ()
         return assignment.with_warnings(*doubts)
-    needs_lock = driver.role is Role.STUDENT and assignment.is_exercise
-    if needs_lock:
-        assignment = _lock(assignment, driver)
     # Only a test's own main class is also found in another package, where a student may have moved it.
-    is_locked = needs_lock or driver.role is Role.PROVIDED
+    is_locked = driver.role is Role.PROVIDED
     return _pin(assignment, cases, started) if is_locked else _set_main_class(assignment, cases, started)
 
 
@@ -60,19 +57,20 @@ def _doubt_renamed_starter(
     `grade` needs no such rule, because there the submissions show who writes the class.
     """
     own = collect_main_classes(solution.sources)
-    if not own or assignment.settings.main_class or assignment.select(Role.STUDENT, Role.UNDECIDED):
+    if not own or assignment.settings.main_class or assignment.select(Role.STUDENT):
         return
     used = collect_words(solution.sources)
     for source in drivers:
         if source.inferred and source.role is Role.PROVIDED and source.types.isdisjoint(used):
             paths = [glob.escape(source.path)]
             yield Doubt(
-                f"students would get no starter code: the solution has {own[0]}, and does not use "
-                f"{source.path}. If that file is the starter code, give both classes the same name",
+                f"students would get no starter code, because {source.path} and your solution's {own[0]} "
+                "are different programs",
                 (
-                    Answer("it is provided", {"provided_files": paths, "main_class": own[0]}),
-                    Answer("students do not need it", {"leave_out": paths}),
+                    Answer(f"It is the starter code: rename its class to {own[0]}"),
+                    Answer("Students start with an empty file", {"leave_out": paths}),
                 ),
+                code=codes.UNCLEAR_MAIN,
             )
 
 
@@ -88,7 +86,7 @@ def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rou
     drivers = [run.case.name for run in runs if run.result.verdict == Verdict.COMPILE_ERROR]
     if not drivers:
         return assignment
-    # The `main` of starter code is the likelier program, and the driver only helps students to try it.
+    # The starter code may have the program, and the driver may only help students to try it.
     candidates = [*_list_main_classes(assignment.select(Role.STUDENT)), *drivers]
     if len(candidates) > 1:
         # A single name would replace the classes that `main_class` gives to other tests.
@@ -97,7 +95,8 @@ def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rou
             Answer(f"Start {name}", {"main_class": dict.fromkeys(patterns, name) or name})
             for name in candidates
         )
-        return assignment.with_warnings(Doubt(f"the tests could start {abbreviate(candidates)}", answers))
+        cause = f"several classes have a `main`, so the tests could start any of {abbreviate(candidates)}"
+        return assignment.with_warnings(Doubt(cause, answers, code=codes.UNCLEAR_MAIN))
     return _pin(assignment, cases, drivers[0])
 
 
@@ -113,7 +112,7 @@ def prefer_started_class(assignment: Assignment, runs: Sequence[SolutionRun]) ->
     cases = _select_without_main_class(assignment)
     names = {case.name for case in cases}
     result = next((run.result for run in runs if run.case.name in names), None)
-    if result is None or result.value is not None:  # with `main_class`, `main` would precede `run()`
+    if result is None or result.value is not None:  # a submission's `main` wins over the solution's `run()`
         return assignment
     return assignment.with_cases(
         attrs.evolve(case, main_class=result.main_class, is_main_optional=True) for case in cases
@@ -133,29 +132,17 @@ def _find_started_class(
     return run.result.main_class
 
 
-def _list_drivers(assignment: Assignment, solution: Solution) -> Iterator[SourceFile]:
+def _list_drivers(assignment: Assignment) -> Iterator[SourceFile]:
     """Yield the sources with an entry point that are not the students' work."""
-    given = {fingerprint(source.text) for source in assignment.sources}
-    has_own_work = not given.issuperset(map(fingerprint, solution.sources))
     for source in assignment.sources:
         is_supplied = source.role in {Role.PROVIDED, Role.FALLBACK}
-        is_unchanged = (
-            source.role is Role.STUDENT and source.reason is FileReason.BY_SUBMISSIONS and has_own_work
-        )
+        is_unchanged = source.reason is FileReason.UNCHANGED_BY_SOLUTION
         if (is_supplied or is_unchanged) and has_entry_point(source.text):
             yield source
 
 
 def _list_main_classes(sources: Iterable[SourceFile]) -> list[str]:
     return collect_main_classes(source.text for source in sources)
-
-
-def _lock(assignment: Assignment, driver: SourceFile) -> Assignment:
-    """Make a part of the starter code a provided class that students still see."""
-    locked = driver.with_role(Role.PROVIDED, FileReason.STARTED_BY_SOLUTION)
-    provided = (*assignment.settings.provided_files, driver.path)
-    sources = tuple(locked if source is driver else source for source in assignment.sources)
-    return attrs.evolve(assignment, sources=sources).with_settings(provided_files=provided)
 
 
 def _set_main_class(assignment: Assignment, cases: Sequence[Case], name: str) -> Assignment:

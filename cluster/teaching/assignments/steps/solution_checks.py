@@ -21,6 +21,7 @@ from cluster.teaching.assignments.steps.solution_runs import (
     check_finished,
     clear_expected,
 )
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -53,7 +54,10 @@ def _refuse(assignment: Assignment, doubt: Doubt | None) -> None:
 
 
 def _offer(assignment: Assignment, cause: str, answers: Sequence[Answer]) -> None:
-    _refuse(assignment, Doubt(cause, (*answers, Answer("Correct the solution"))) if answers else None)
+    if answers:
+        _refuse(
+            assignment, Doubt(cause, (*answers, Answer("Correct the solution")), code=codes.SOLUTION_FAILS)
+        )
 
 
 def check_screen(assignment: Assignment, solution: Solution, runs: Sequence[SolutionRun]) -> None:
@@ -212,10 +216,11 @@ def doubt_variations(assignment: Assignment, differences: dict[str, str]) -> Dou
     cause = f"the solution's output for {abbreviate(names)} varies between runs ({differences[names[0]]})"
     if driver := find_timed_driver(assignment, cases[0]):
         cause += f", and the driver {driver} reads a clock"
-    answers = [Answer("Seed random numbers and print no times, or judge standard output with a `checker`")]
+    advice = "Seed random numbers, print no times, and sort a `Map.of` or `Set.of`. Or add a `checker`"
+    answers = [Answer(advice)]
     files = CaseFiles(assignment)
     if not any(case.call or files.get_input(case) for case in cases):
-        answers.append(Answer("`tests` without `expected` accept any output", {"expected": "any"}))
+        answers.append(Answer("Accept any output in the `tests` without `expected`", {"expected": "any"}))
     if len(cases) < len(assignment.cases) or assignment.tests:
         answers += offer_no_points(settings, names, f"output of {' '.join(names)} varies")
-    return Doubt(cause, tuple(answers))
+    return Doubt(cause, tuple(answers), code=codes.UNRELIABLE_OUTPUT)

@@ -17,6 +17,7 @@ from cluster.io_tests.outputs import decode_output
 from cluster.source.declarations import find_declared_types
 from cluster.source.lexer import blank_tokens
 from cluster.teaching.assignments.steps.solution_runs import SolutionRun
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm_all
 from cluster.teaching.scoring.points.call_outcomes import Outcome
 from cluster.teaching.scoring.tasks.call_sources import TRACE_MARK
@@ -51,12 +52,14 @@ def doubt_crashes(runs: Sequence[SolutionRun], sources: Sources) -> Iterator[Dou
                 crashed[exception, place].append(run)
     for (exception, place), calls in crashed.items():
         cause = (
-            f"the expected result of {abbreviate([run.label for run in calls])} is a crash: "
-            f"{exception}{place and f' at {place}'}, which the solution does not throw itself"
+            f"the solution crashes in {abbreviate([run.label for run in calls])}, with "
+            f"{exception}{place and f' at {place}'}. Submissions that do not crash there would fail"
         )
         subjects = [f"{run.call_text} throws {exception}" for run in calls]
         keep = confirm_all(subjects, "Submissions must throw this exception too")
-        yield Doubt(cause, (Answer("Correct the solution, or remove the call"), keep))
+        yield Doubt(
+            cause, (Answer("Correct the solution, or remove the call"), keep), code=codes.UNRELIABLE_OUTPUT
+        )
 
 
 def locate_crash(exception: str, trace: str, sources: Sources) -> str | None:

@@ -24,6 +24,7 @@ from cluster.teaching.assignments.steps.checkstyle_files import ConfigurationRea
 from cluster.teaching.assignments.steps.checkstyle_jars import CheckstyleJars, find_checkstyle
 from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.files.trees import entry_of
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.files import DOCUMENT_MAX
@@ -71,7 +72,7 @@ def prepare_style(assignment: Assignment, runtimes: Runtimes, java: JavaSettings
         elif assignment.settings.style is not UNSET:
             raise ConfigError("no build file has Checkstyle's plugin: name a file in `style: {config: …}`")
     except (ConfigError, JobError) as error:
-        warnings = [give_up(assignment, str(error))]  # the others describe a run that does not happen
+        warnings = [*give_up(assignment, str(error))]  # the others describe a run that does not happen
     return attrs.evolve(assignment, style=style, warnings=(*assignment.warnings, *warnings))
 
 
@@ -158,15 +159,14 @@ def _create_style(
     # Nobody has asked for the default version.
     if replacement and (own.version or modules[0].settings.version != LATEST_DEFAULT):
         differences.append(replacement)
-    for cause in differences:
+    for cause in differences if assignment.settings.style else ():
         answers = (confirm(cause.partition(", so ")[0], "Grade style in this way"), Answer("Correct that"))
-        warnings.append(Doubt(cause, answers) if has_points else cause)
+        warnings.append(Doubt(cause, answers, code=codes.STYLE_SETTINGS) if has_points else cause)
     top = modules[0].top
     prefix = _as_folder(_locate_assignment(assignment, top))
     roots_by_module = {
         name: (
-            prefix
-            + _find_root(assignment, name, "src/main/java/", [Role.STUDENT, Role.UNDECIDED, Role.FALLBACK]),
+            prefix + _find_root(assignment, name, "src/main/java/", [Role.STUDENT, Role.FALLBACK]),
             prefix + _find_root(assignment, name, "src/test/java/", [Role.TEST]),
         )
         for name in _list_modules(assignment)
@@ -281,12 +281,12 @@ def _check_runs(
                 confirm(f"{severity} in {run.config} is free", "They are only listed"),
             )
             cause = f"the checks of {run.config} have the severity `{severity}`, which costs no points"
-            yield Doubt(cause, answers)
+            yield Doubt(cause, answers, code=codes.STYLE_SETTINGS)
     for root, _tests in roots_by_module.values():
         if not any(root.startswith(each) or each.startswith(root) for run in runs for each in run.folders):
             cause = f"the build does not run Checkstyle on {root}"
             answers = (confirm(cause, "Its style is free"), Answer("Add it to the plugin's sources"))
-            yield Doubt(f"{cause}, so its style costs no points", answers)
+            yield Doubt(f"{cause}, so its style costs no points", answers, code=codes.STYLE_SETTINGS)
 
 
 def _has_starter(assignment: Assignment) -> bool:

@@ -10,6 +10,7 @@ from cluster.teaching.class_grading.reports.gradebooks import Gradebook, Table, 
 from cluster.teaching.class_grading.students.class_list import POINTS_POSSIBLE, ClassList
 from cluster.teaching.class_grading.students.matching import is_canvas_name
 from cluster.teaching.class_grading.students.table import Row
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 
 TABLE = "canvas.csv"
@@ -46,10 +47,9 @@ def ask_about_column(listed: ClassList, title: str) -> Doubt | None:
         confirm(f"new column {title}", "Let the import add this assignment to Canvas"),
     ]
     if names:
-        answers.insert(
-            0, Answer(f"Set `title` to the assignment's name in Canvas. The gradebook has {shown}")
-        )
-    return Doubt(f"Canvas' gradebook has no column for the assignment `{title}`", tuple(answers))
+        answers.append(Answer(f"Set `title` to the assignment's name in Canvas. The gradebook has {shown}"))
+    cause = f"Canvas' gradebook has no column for the assignment `{title}`"
+    return Doubt(cause, tuple(answers), code=codes.PLATFORM_GRADEBOOK)
 
 
 def build_table(book: Gradebook) -> Table | None:

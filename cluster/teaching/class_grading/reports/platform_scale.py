@@ -9,6 +9,7 @@ import msgspec
 from cluster.formatting import number
 from cluster.teaching.class_grading.reports import canvas_import, moodle_import
 from cluster.teaching.class_grading.students.class_list import ClassList
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.grades import DECIMALS
@@ -34,7 +35,7 @@ def adopt_scale(assignment: Assignment, listed: ClassList) -> Assignment:
     if not 0 < maximum < math.inf:
         cause = f"the class list does not have the assignment's maximum grade in {platform}"
         export = Answer(f"Set that grade in {platform}, export the list again, and pass it unchanged")
-        doubt = Doubt(cause, (export, Answer("Set `out_of` to that grade")))
+        doubt = Doubt(cause, (export, Answer("Set `out_of` to that grade")), code=codes.PLATFORM_GRADEBOOK)
         return assignment.with_warnings(doubt) if stated is msgspec.UNSET else assignment
     if stated is msgspec.UNSET:
         return assignment.with_settings(out_of=maximum)
@@ -47,4 +48,4 @@ def adopt_scale(assignment: Assignment, listed: ClassList) -> Assignment:
     else:
         answers.append(Answer(f"Raise the maximum in {platform}, and export the list again"))
     cause = f"the maximum grade in {platform} is {number(maximum)}, but `out_of` is {number(stated)}"
-    return assignment.with_warnings(Doubt(cause, tuple(answers)))
+    return assignment.with_warnings(Doubt(cause, tuple(answers), code=codes.PLATFORM_GRADEBOOK))

@@ -15,7 +15,16 @@ from cluster.teaching.class_grading.students.lms_exports import GROUP_NAME
 from cluster.teaching.class_grading.students.table import Row, clean_cell
 from cluster.teaching.class_grading.students.worksheet import Columns
 from cluster.teaching.scoring.gradebook.student_identity import fold_id, split_words
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import (
+    Answer,
+    CitedLine,
+    Doubt,
+    Evidence,
+    confirm,
+    confirm_all,
+    confirm_for_student,
+)
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
 
@@ -159,20 +168,27 @@ class _Index:
     def doubt(self, student: Student, narrow: _Index) -> Iterator[Doubt]:
         """Yield the doubts about a student's row. `narrow` searches only the columns of names and IDs."""
         if self._list.name_columns and self.find(student) and not narrow.find(student):
-            cause = "only a column that is not known to have names or IDs matches, such as that of a partner"
+            cause = "the class list has the student only in an unknown column, which may name a partner"
             right = confirm_for_student("found by another column", "that column identifies the row's student")
-            yield Doubt(cause, (Answer("name the column of IDs with --id"), right))
+            yield Doubt(
+                cause, (Answer("name the column of IDs with --id"), right), code=codes.UNCLEAR_STUDENT
+            )
         if self._has_only_ids and student.platform == "moodle":
-            cause = "the worksheet has no names, and the ids of groups may be those of other participants"
+            cause = "the worksheet has only IDs, so a group's submission could be given to another student"
             alone = confirm("no group submissions", "each student has submitted alone")
-            yield Doubt(cause, (alone, Answer("download the worksheet again, and keep all its columns")))
+            again = Answer("download the worksheet again, and keep all its columns")
+            yield Doubt(cause, (alone, again), code=codes.UNCLEAR_STUDENT)
         for row in self.find(student) if student.login else ():
             listed, known = self._split_names(row, student)
             if listed and known and listed.isdisjoint(known):
                 name = self._list.read_name(self._list.rows[row])
-                same = confirm(f"{student.name} is {name}", "they are the same person")
-                cause = f"{student.name} has the ID that {name} has in the class list"
-                yield Doubt(cause, (Answer("correct the class list"), same))
+                same = confirm_all([f"{student.name} is {name}"], "both names are the same person's")
+                yield Doubt(
+                    "the class list has another name for the submission's ID",
+                    (Answer("correct the class list"), same),
+                    code=codes.UNCLEAR_STUDENT,
+                    evidence=(Evidence(lines=(CitedLine("class list", text=name),)),),
+                )
 
     def _find_login(self, login: str, student: Student) -> set[int]:
         """Return the rows with a login. A number of a row or a seat counts only with the student's name."""

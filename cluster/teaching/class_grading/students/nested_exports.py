@@ -11,7 +11,8 @@ from cluster.source.java_text import is_source
 from cluster.teaching.class_grading.students.folder_names import is_export
 from cluster.teaching.class_grading.students.lms_exports import locate_export, read_export
 from cluster.teaching.scoring.files.trees import group_by_top, is_archive
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm_all
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.submission import Student, Submission
 
@@ -77,9 +78,14 @@ def doubt_origins(origins: Sequence[Origin]) -> Iterator[Doubt]:
     """Yield a doubt for each of one student's submissions that a classmate may have made up."""
     for origin in origins:
         if any(not other.folder.is_relative_to(parent) for other in origins for parent in origin.parents):
-            cause = f"{origin.folder} has a second submission, but may be another student's folder"
-            export = confirm(f"export {origin.folder.as_posix()}", "it is an export")
-            yield Doubt(cause, (Answer("it is a student's: rename what is in it"), export))
+            cause = (
+                f"a second submission is in {origin.folder}. If that folder is a classmate's, and not an "
+                "export, the submission may be forged"
+            )
+            export = confirm_all([f"export {origin.folder.as_posix()}"], "it is an export")
+            yield Doubt(
+                cause, (Answer("it is a student's: rename what is in it"), export), code=codes.UNCLEAR_STUDENT
+            )
 
 
 def _group(tree: Tree) -> dict[str, list[Entry]]:

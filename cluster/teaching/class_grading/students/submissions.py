@@ -57,7 +57,8 @@ from cluster.teaching.scoring.files.trees import (
     whole_tree_of,
     without_generated,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_all, confirm_for_student
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
 from cluster.teaching.scoring.model.paths import composed
 from cluster.teaching.scoring.model.submission import Student, Submission
@@ -162,19 +163,22 @@ def _report_unassigned(path: Path, tree: Tree, submissions: Iterable[Submission]
 def _doubt_folder(submission: Submission, count: int) -> Iterator[Doubt]:
     """Yield a doubt if one of `count` students' folders may be an export, or a part of one project."""
     name = submission.student.name
-    student = confirm(f"student {name}", f"{name} is a student")
+    student = confirm_all([f"student {name}"], f"{name} is a student")
     is_wrapper = all(locate_export(file.name) is not None for file in submission.files)
     if not submission.student.platform and is_wrapper and (inner := read_export(submission.files)):
         cause = f"{name} has only the submission of {inner[0].student.name}, and may be an export"
-        yield Doubt(cause, (Answer("it is an export: name it in the command"), student))
+        yield Doubt(
+            cause, (Answer("it is an export: name it in the command"), student), code=codes.UNCLEAR_STUDENT
+        )
     if count > 1 and name.lower() in SOURCE_FOLDERS:
         cause = f"{name} was taken for a student, but may be part of a project"
-        yield Doubt(cause, (Answer("all folders are one submission: remove its other versions"), student))
+        whole = Answer("all folders are one submission: remove its other versions")
+        yield Doubt(cause, (whole, student), code=codes.UNCLEAR_STUDENT)
     elif count > 1 and _was_package(submission):
         cause = "a folder was taken for a student, but may be a Java package"
         students = confirm("students' packages", "students name their packages after themselves")
         move = Answer("all folders are one submission: move them into a folder `src`")
-        yield Doubt(cause, (students, move))
+        yield Doubt(cause, (students, move), code=codes.UNCLEAR_STUDENT)
 
 
 def _find_class_of_one(path: Path, label: str, tree: Tree, found: Sequence[Submission]) -> list[Submission]:
@@ -188,8 +192,9 @@ def _find_class_of_one(path: Path, label: str, tree: Tree, found: Sequence[Submi
     if name == label or not _is_folder(name, files) or is_project or _is_package(name, files):
         return []
     other = Answer(f"{label} is the student: rename {path / name} to `src`")
-    answers = (confirm(f"student {name}", f"{name} is the student"), other)
-    doubt = Doubt(f"{path / name} may be the only student's folder, or the project of {label}", answers)
+    answers = (confirm_all([f"student {name}"], f"{name} is the student"), other)
+    cause = f"the student may be {name} or {label}, because {path / name} is the only folder"
+    doubt = Doubt(cause, answers, code=codes.UNCLEAR_STUDENT)
     return [_add_doubts(_single(name, found[0].files), [doubt])]
 
 
@@ -392,7 +397,8 @@ def _select_last(own: Sequence[_Found]) -> Submission:
         if is_newer and _sample(other.submission) != _sample(counted):
             cause = f"the submission in {other.path} has newer files than that in {last.path}"
             stays = confirm_for_student(f"{last.path.name} after {other.path.name}", f"{last.path} counts")
-            return _add_doubts(counted, [Doubt(cause, (Answer(f"{other.path} counts: name it last"), stays))])
+            answers = (Answer(f"{other.path} counts: name it last"), stays)
+            return _add_doubts(counted, [Doubt(cause, answers, code=codes.SEVERAL_VERSIONS)])
     return counted
 
 

@@ -24,7 +24,7 @@ import { formatError } from "./grade-notes.js";
 import { askAboutParts, omitIfEmpty } from "./part-questions.js";
 import { baseName, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
-import { hasStatus } from "./requests.js";
+import { GatewayError, hasStatus } from "./requests.js";
 import { PreviewPane } from "./statement-preview.js";
 import { findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
 import { listNames } from "./text.js";
@@ -78,6 +78,8 @@ export class AuthorScreen {
   /** The key under which the browser's history knows the draft. */
   #keyInHistory;
   #isCheckingOrPublishing = false;
+  /** The number of edits that the draft had when it was last sent for a check. */
+  #checkedEdits = 0;
   #isLoaded = false;
   /** @type {Comparison | undefined} */
   #comparison;
@@ -326,7 +328,10 @@ export class AuthorScreen {
     if (this.#isCheckingOrPublishing) return;
     this.#isCheckingOrPublishing = true;
     this.#notice.clear();
-    await task().catch((error) => this.#showCheck({ kind: "failed", error }));
+    await task().catch((error) => {
+      const hasDoubts = error instanceof GatewayError && error.doubts.length > 0;
+      this.#showCheck({ kind: "failed", error, ...(hasDoubts && { editCount: this.#checkedEdits }) });
+    });
     this.#isCheckingOrPublishing = false;
   }
 
@@ -352,6 +357,7 @@ export class AuthorScreen {
     this.#showCheck({ kind: "running" }, "Checking.");
     await this.#collectEdits();
     const [editCount, origin] = [draft.edits, draft.state.origin];
+    this.#checkedEdits = editCount;
     const result = await this.#publisher.check(
       overwrittenRevision,
       omitIfEmpty({ ...draft.partNames, ...answers }),

@@ -12,7 +12,7 @@ import { count } from "./text.js";
 
 /** The last check. `editCount` is the number of edits that the draft had when it was sent.
  * @typedef {{kind: "none" | "running"} | {kind: "passed", result: PublishedFolder, editCount: number}
- *   | {kind: "failed", error: unknown}} Check */
+ *   | {kind: "failed", error: unknown, editCount?: number}} Check */
 
 /** What the buttons of a refusal do.
  * @typedef {object} Remedies
@@ -33,6 +33,8 @@ export class CheckPane {
   });
   #outdatedRemark = el("p", { class: "remark" }, "You have changed the exercise since this check.");
   #remedies;
+  /** Whether the draft has changed since the check. */
+  #isOutdated = false;
   /** @type {Check | undefined} */
   #drawnCheck;
 
@@ -42,10 +44,15 @@ export class CheckPane {
   }
 
   /** Each check is drawn only once. Drawing it again would lose the focus, and the answers that are selected.
+   * Only doubts are drawn again, after the next edit, because that edit may have removed their cause.
    * @type {(check: Check, editCount: number) => void} */
   render(check, editCount) {
-    this.#outdatedRemark.hidden = check.kind !== "passed" || check.editCount === editCount;
-    if (check !== this.#drawnCheck) this.element.replaceChildren(this.#outdatedRemark, ...this.#draw(check));
+    const isOutdated = "editCount" in check && check.editCount !== editCount;
+    const mustDraw =
+      check !== this.#drawnCheck || (check.kind === "failed" && isOutdated !== this.#isOutdated);
+    this.#isOutdated = isOutdated;
+    this.#outdatedRemark.hidden = !isOutdated;
+    if (mustDraw) this.element.replaceChildren(this.#outdatedRemark, ...this.#draw(check));
     this.#drawnCheck = check;
   }
 
@@ -75,6 +82,17 @@ export class CheckPane {
       el("div", { id: "refusal" }, el("h2", { class: "bad" }, title), ...content);
     if (error instanceof GatewayError && error.doubts.length) {
       const { fields, read } = askDoubts(error.doubts);
+      if (this.#isOutdated) {
+        // The teacher may still need to read the other doubts, but their answers could name files that are gone.
+        for (const field of fields) field.toggleAttribute("disabled");
+        const again = button({ class: "primary" }, () => answer([]), "Check again");
+        return el(
+          "div",
+          { id: "refusal" },
+          again,
+          el("details", {}, el("summary", {}, "The earlier doubts"), ...fields),
+        );
+      }
       const apply = button({ class: "primary" }, () => answer(read()), "Apply and check again");
       return draw(`Decide ${count(error.doubts.length, "doubt")} before you publish`, ...fields, apply);
     }

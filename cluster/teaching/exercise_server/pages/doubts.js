@@ -2,7 +2,10 @@
 
 import { el } from "./dom.js";
 import { showForm, showMessage } from "./forms.js";
+import { formatPoints } from "./grade-notes.js";
 import { capitalize, drawText } from "./hints.js";
+
+/** @typedef {NonNullable<Doubt["evidence"]>[number]} Evidence */
 
 /** Return a change of assignment.yml. JSON is YAML too.
  * @param {Answer} answer */
@@ -11,41 +14,111 @@ const drawSettings = ({ settings = {} }) =>
     el("code", { class: "setting" }, `${key}: ${JSON.stringify(value)}`),
   );
 
-/** Return a form's content, and a function that reads the chosen answers. The likeliest ones are preset.
- * @type {(doubts: Doubt[]) => {fields: HTMLElement[], read: () => Answer[]}} */
-export function askDoubts(doubts) {
-  const chosen = doubts.map(({ answers }) => answers[0]);
-  const fields = doubts.map(({ cause, answers, students = [] }, index) => {
-    const choices = answers.map((answer) => {
-      const input = el("input", { type: "radio", name: `doubt-${index}`, checked: answer === answers[0] });
-      input.addEventListener("change", () => chosen.splice(index, 1, answer));
-      const text = el("span", {}, ...drawText(capitalize(answer.meaning)), ...drawSettings(answer));
-      return el("label", {}, input, text);
-    });
-    const affected = students.length ? el("p", { class: "muted" }, `Affects ${students.join(", ")}`) : "";
-    return el("fieldset", { class: "doubt" }, el("legend", {}, ...drawText(cause)), affected, ...choices);
-  });
-  return { fields, read: () => chosen.filter(({ settings }) => settings) };
+/** @param {Evidence} evidence */
+function describePoints({ points, other_points: other, points_max: maximum }) {
+  const both = [points, other].flatMap((each) => (typeof each === "number" ? [formatPoints(each)] : []));
+  return both.join(" → ") + (both.length && maximum ? ` of ${formatPoints(maximum)}` : "");
 }
 
-/** Return each doubt about an exercise or its students once, with the students' names.
+/** Return a student's points and lines, and a function that reads the answer for this student alone.
+ * @type {(evidence: Evidence, name: string, answers: Answer[]) => {row: HTMLElement, read: () => Answer[]}} */
+function askForStudent(evidence, name, answers) {
+  const single = answers.filter(({ subject }) => subject);
+  const options = ["Same answer as for all", ...single.map(({ meaning }) => capitalize(meaning))];
+  const select = el(
+    "select",
+    { "aria-label": `Answer for ${name}` },
+    ...options.map((text) => el("option", {}, text)),
+  );
+  const lines = (evidence.lines ?? []).map(({ file, number, text = "" }) =>
+    el("code", { class: "setting" }, `${file}${number ? `:${number}` : ""}  ${text}`),
+  );
+  const row = el(
+    "li",
+    {},
+    el("b", {}, name),
+    ` ${describePoints(evidence)} `,
+    single.length ? select : "",
+    ...lines,
+  );
+  const read = () => {
+    const chosen = single[select.selectedIndex - 1];
+    const confirmed = [`${evidence.student}: ${chosen?.subject}`];
+    return chosen ? [{ meaning: chosen.meaning, settings: { confirmed } }] : [];
+  };
+  return { row, read };
+}
+
+/** Return a doubt's field, and a function that reads its answers.
+ * No answer is preset: almost every answer can lower a grade, weaken protection or disclose a file.
+ * @type {(doubt: Doubt, index: number, names: Map<string, string>) => {field: HTMLElement, read: () => Answer[]}} */
+function askDoubt({ cause, code, answers, students = [], evidence = [] }, index, names) {
+  const inputs = answers.map(() => el("input", { type: "radio", name: `doubt-${index}` }));
+  const choices = answers.map((answer, at) => {
+    const text = el("span", {}, ...drawText(capitalize(answer.meaning)), ...drawSettings(answer));
+    return el("label", {}, inputs[at] ?? "", text);
+  });
+  const rows = evidence
+    .filter(({ student = "" }) => names.has(student))
+    .map((each) => askForStudent(each, names.get(each.student ?? "") ?? "", answers));
+  const field = el(
+    "fieldset",
+    { class: "doubt" },
+    el(
+      "legend",
+      {},
+      ...drawText(capitalize(cause)),
+      " ",
+      code ? el("span", { class: "tag quiet" }, code) : "",
+    ),
+    students.length ? el("p", { class: "muted" }, `Affects ${students.join(", ")}`) : "",
+    rows.length ? el("ul", {}, ...rows.map(({ row }) => row)) : "",
+    ...choices,
+  );
+  const readForAll = () => answers.filter(({ settings }, at) => settings && inputs[at]?.checked);
+  return { field, read: () => [...readForAll(), ...rows.flatMap(({ read }) => read())] };
+}
+
+/** Return a form's content, and a function that reads the chosen answers.
+ * `names` has the students who can get an answer of their own, by the names that the evidence uses.
+ * @type {(doubts: Doubt[], names?: Map<string, string>) => {fields: HTMLElement[], read: () => Answer[]}} */
+export function askDoubts(doubts, names = new Map()) {
+  const asked = doubts.map((doubt, index) => askDoubt(doubt, index, names));
+  return { fields: asked.map(({ field }) => field), read: () => asked.flatMap(({ read }) => read()) };
+}
+
+/** Return the answers of two doubts with one cause. A confirmation holds for the students of both.
+ * @type {(answers: Answer[], others: Answer[]) => Answer[]} */
+const mergeAnswers = (answers, others) =>
+  answers.map((answer) => {
+    const other = others.find(({ meaning }) => meaning === answer.meaning);
+    const confirmed = [...new Set([answer, other].flatMap((each) => each?.settings?.confirmed ?? []))];
+    return confirmed.length ? { ...answer, settings: { ...answer.settings, confirmed } } : answer;
+  });
+
+/** Return each doubt about an exercise or its students once, with the students' names and evidence.
  * @type {(doubts: Doubt[], students: Student[]) => Doubt[]} */
 export function collectDoubts(doubts, students) {
+  /** @type {Map<string, Doubt>} */
   const found = new Map(doubts.map((doubt) => [doubt.cause, { ...doubt, students: ["each new attempt"] }]));
   for (const { id, name, doubts: own = [] } of students) {
     for (const doubt of own) {
-      const entry = found.get(doubt.cause) ?? { ...doubt, students: [] };
-      entry.students.push(name || id);
-      found.set(doubt.cause, entry);
+      const known = found.get(doubt.cause);
+      found.set(doubt.cause, {
+        ...doubt,
+        answers: mergeAnswers(known?.answers ?? doubt.answers, doubt.answers),
+        students: [...(known?.students ?? []), name || id],
+        evidence: [...(known?.evidence ?? []), ...(doubt.evidence ?? [])],
+      });
     }
   }
   return [...found.values()];
 }
 
 /** Show the doubts of a published exercise. A token takes the answers to the editor.
- * @type {(page: TeacherPage, exercise: string, doubts: Doubt[]) => Promise<unknown>} */
-export async function decideDoubts({ root, owner }, exercise, doubts) {
-  const { fields, read } = askDoubts(doubts);
+ * @type {(page: TeacherPage, exercise: string, doubts: Doubt[], students?: Student[]) => Promise<unknown>} */
+export async function decideDoubts({ root, owner }, exercise, doubts, students = []) {
+  const { fields, read } = askDoubts(doubts, new Map(students.map(({ id, name }) => [id, name || id])));
   const title = "Points may be wrong";
   const steps = owner ? "Publish your answers" : "The exercise's owner can publish the answers";
   const text = `${steps}, and then regrade. Or open a student, and set the points yourself.`;

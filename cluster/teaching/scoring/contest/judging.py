@@ -20,6 +20,7 @@ from cluster.teaching.scoring.contest.grader import ContestGrader, Outcome
 from cluster.teaching.scoring.contest.native import NativeValidator
 from cluster.teaching.scoring.contest.scoring import judge
 from cluster.teaching.scoring.contest.tasks import Tasks
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.problem import Code, ContestProblem, JurySolution, Limits
@@ -111,8 +112,8 @@ def _check_solution(rubric: Rubric, problem: ContestProblem, tasks: Tasks) -> Ro
                 Answer("Correct the tests or the solution, or raise `limits`"),
                 confirm(f"{solution.name} is rejected", "The solution is wrong, and the tests are right"),
             )
-            doubt = Doubt(f"the accepted solution {solution.name} gets {grade.judgement.code}", answers)
-            return rubric.with_warnings(doubt)
+            cause = f"the jury's solution {solution.name} should be accepted, but gets {grade.judgement.code}"
+            return rubric.with_warnings(Doubt(cause, answers, code=codes.SOLUTION_FAILS))
     return rubric
 
 

@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from cluster.formatting import abbreviate
 from cluster.source.java_text import is_source
 from cluster.source.lexer import strip_comments
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm_all, confirm_for_student
 from cluster.teaching.scoring.model.files import Entry, Tree
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.grades import Grade, split_errors
@@ -18,13 +19,18 @@ _CONVERT = Answer("the encoding is another one: save the sources as UTF-8")
 
 
 def doubt_teachers_encoding(assignment: Assignment, files: Tree) -> Iterator[Doubt]:
-    """Yield a doubt for each source with guessed letters that decides what the tests expect."""
+    """Doubt the sources with guessed letters that decide what the tests expect."""
     paths = {source.path for source in assignment.sources if source.role is not Role.STUDENT}
     solution = assignment.solution if any(case.is_derived for case in assignment.cases) else ()
-    for file in (*(each for each in files if each.name in paths), *solution):
-        if is_source(file.name) and (letters := _find_guessed(file)):
-            cause = f"{file.name}{LEGACY_ENCODING}, which gives its code {abbreviate(sorted(letters))}"
-            yield Doubt(cause, (confirm(f"Windows-1252 in {file.name}", "these letters are right"), _CONVERT))
+    deciding = (*(each for each in files if each.name in paths), *solution)
+    guessed = {
+        file.name: letters for file in deciding if is_source(file.name) and (letters := _find_guessed(file))
+    }
+    if guessed:
+        found = abbreviate(sorted(set().union(*guessed.values())))
+        cause = f"{abbreviate([*guessed])}{LEGACY_ENCODING}, which gives the letters {found}"
+        right = confirm_all((f"Windows-1252 in {name}" for name in guessed), "these letters are right")
+        yield Doubt(cause, (right, _CONVERT), code=codes.GUESSED_ENCODING)
 
 
 def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: Grade) -> Iterator[Doubt]:
@@ -44,7 +50,7 @@ def doubt_students_encoding(assignment: Assignment, contents: Contents, grade: G
         if not is_western or (guessed - known and (known or is_rejected)):
             cause = f"a test fails, perhaps because a source{LEGACY_ENCODING}"
             right = confirm_for_student("Windows-1252", "the letters in report.html are right")
-            yield Doubt(cause, (_CONVERT, right))  # pasted unread, `right` would cost the points
+            yield Doubt(cause, (_CONVERT, right), code=codes.GUESSED_ENCODING)
 
 
 def _list_texts(assignment: Assignment) -> Iterator[str]:

@@ -6,65 +6,89 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 import msgspec
+from msgspec.structs import replace
 
-from cluster.api.doubts import Answer, Doubt
+from cluster.api.doubts import Answer, CitedLine, Doubt, Evidence
 from cluster.api.requests import list_given
 from cluster.teaching.scoring.model.settings import Settings
 
-__all__ = ["Answer", "Doubt", "Notice", "Omission", "apply_answers", "confirm", "list_doubts", "list_notes"]
+__all__ = ["Answer", "CitedLine", "Doubt", "Evidence", "Notice"]
 
 Notice = str | Doubt
-"""A warning for the teacher. A text is a *note*: the points are right, whatever the teacher does about it."""
+"""A warning for the teacher. A text is a *note*: it withholds no grade, and says what to do."""
 
-_CONFIRMED = "confirmed"
-
-
-class Omission(Answer, frozen=True):
-    """An answer that takes tests or their points out of the grade. `list_doubts` never leaves it first."""
+CONFIRMED = "confirmed"
 
 
-class _Personal(Answer, frozen=True):
-    """A confirmation that holds for one student."""
-
-
-def confirm(subject: str, meaning: str, kind: type[Answer] = Answer) -> Answer:
+def confirm(subject: str, meaning: str) -> Answer:
     """Return the answer that leaves everything as it is, for a doubt that no other setting ends.
 
     Args:
         subject: a few words with the test or the file, such as `nobody passes 3`. Teachers keep them in
             their files, so they must not change, and must not confirm a later doubt of another cause.
     """
-    return kind(meaning, {_CONFIRMED: [subject]})
+    return Answer(meaning, {CONFIRMED: [subject]}, subject)
 
 
 def confirm_all(subjects: Iterable[str], meaning: str) -> Answer:
-    """Act as `confirm` for a doubt about several subjects. The doubt stands until each is confirmed."""
-    return Answer(meaning, {_CONFIRMED: [*subjects]})
+    """Act as `confirm`, with no form for one student. The doubt stands until each subject is confirmed."""
+    return Answer(meaning, {CONFIRMED: [*subjects]})
 
 
 def confirm_for_student(subject: str, meaning: str) -> Answer:
-    """Return a confirmation of what one student has submitted. The gate adds the name with `address`."""
-    return confirm(subject, meaning, _Personal)
+    """Return a confirmation that must name each student. The gate adds the name with `address`."""
+    return Answer(meaning, subject=subject)
 
 
-def address(doubt: Doubt, student: str) -> Doubt:
-    """Return a doubt whose personal confirmations end it for this student alone."""
+def name_subject(student: str, subject: str) -> str:
+    """Return the entry of `confirmed` that gives an answer for one student."""
+    return f"{student}: {subject}"
+
+
+def address(doubt: Doubt, student: str, attempt: str = "") -> Doubt:
+    """Return a doubt about one submission with the name by which `confirmed` knows its student.
+
+    Args:
+        attempt: the name for `confirm_for_student`, if the student may submit other files later.
+    """
     answers = (
-        confirm(f"{student}: {each.settings[_CONFIRMED][0]}", each.meaning)
-        if isinstance(each, _Personal)
+        replace(each, settings={CONFIRMED: [name_subject(attempt or student, each.subject)]})
+        if each.subject and not each.settings
         else each
         for each in doubt.answers
     )
-    return msgspec.structs.replace(doubt, answers=tuple(answers))
+    evidence = (replace(each, student=student) for each in doubt.evidence or [Evidence()])
+    return replace(doubt, answers=tuple(answers), evidence=tuple(evidence))
 
 
-def unite(doubt: Doubt, other: Doubt) -> Doubt:
-    """Return one doubt for two of the same cause, whose confirmations hold for the students of both."""
-    answers = list(doubt.answers)
-    for at, (own, added) in enumerate(zip(doubt.answers, other.answers, strict=False)):
-        if own.meaning == added.meaning and _CONFIRMED in own.settings.keys() & added.settings:
-            answers[at] = msgspec.structs.replace(own, settings=_merge(own.settings, added.settings))
-    return Doubt(doubt.cause, tuple(answers), doubt.students + other.students)
+def merge_doubts(doubts: Iterable[Doubt]) -> list[Doubt]:
+    """Return one doubt for each cause, with the students, the evidence and the confirmations of all."""
+    by_cause: dict[str, list[Doubt]] = {}
+    for doubt in doubts:
+        by_cause.setdefault(doubt.cause, []).append(doubt)
+    return [
+        replace(
+            same[0],
+            answers=_merge_answers(each for doubt in same for each in doubt.answers),
+            students=tuple(dict.fromkeys(each for doubt in same for each in doubt.students)),
+            evidence=tuple(dict.fromkeys(each for doubt in same for each in doubt.evidence)),
+        )
+        for same in by_cause.values()
+    ]
+
+
+def _merge_answers(answers: Iterable[Answer]) -> tuple[Answer, ...]:
+    first: dict[str, Answer] = {}
+    subjects: dict[str, dict[str, None]] = {}
+    for answer in answers:
+        first.setdefault(answer.meaning, answer)
+        subjects.setdefault(answer.meaning, {}).update(dict.fromkeys(answer.settings.get(CONFIRMED, ())))
+    return tuple(
+        replace(each, settings={**each.settings, CONFIRMED: [*subjects[meaning]]})
+        if subjects[meaning]
+        else each
+        for meaning, each in first.items()
+    )
 
 
 def list_notes(notices: Iterable[Notice]) -> list[str]:
@@ -75,24 +99,17 @@ def list_notes(notices: Iterable[Notice]) -> list[str]:
 def list_doubts(notices: Iterable[Notice], settings: Settings) -> list[Doubt]:
     """Return each doubt once, unless the teacher has confirmed its subject."""
     confirmed = set(settings.confirmed)
-    doubts = {each.cause: each for each in notices if isinstance(each, Doubt)}
-    return [
-        _defer_omission(doubt)
-        for doubt in doubts.values()
-        if not any(
-            _CONFIRMED in answer.settings and confirmed.issuperset(answer.settings[_CONFIRMED])
-            for answer in doubt.answers
-        )
-    ]
+    doubts = (each for each in notices if isinstance(each, Doubt))
+    return merge_doubts(each for each in doubts if not _is_answered(each, confirmed))
 
 
-def _defer_omission(doubt: Doubt) -> Doubt:
-    """A first answer is pasted unread. So a step without settings precedes one that drops tests."""
-    if not isinstance(doubt.answers[0], Omission):
-        return doubt
-    steps = (each for each in doubt.answers if not each.settings and not isinstance(each, Omission))
-    step = next(steps, Answer("Correct the assignment, so that these tests can count"))
-    return msgspec.structs.replace(doubt, answers=(step, *(each for each in doubt.answers if each != step)))
+def _is_answered(doubt: Doubt, confirmed: set[str]) -> bool:
+    for answer in doubt.answers:
+        for_all = answer.settings.get(CONFIRMED, ())
+        for_each = [name_subject(each.student, answer.subject) for each in doubt.evidence if answer.subject]
+        if any(entries and confirmed.issuperset(entries) for entries in (for_all, for_each)):
+            return True
+    return False
 
 
 def apply_answers(settings: Settings, answers: Iterable[Answer]) -> dict[str, Any]:

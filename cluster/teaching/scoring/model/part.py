@@ -35,7 +35,7 @@ class Finding:
 
 @attrs.frozen
 class Part:
-    """The result of one part for one submission. Students see all of it but `trouble` and `doubts`.
+    """The result of one part for one submission. Students see all of it but `trouble` and its doubts.
 
     Attributes:
         points: before `out_of` applies; negative for a deduction. None leaves the submission without a grade.
@@ -45,6 +45,7 @@ class Part:
         forfeits: the submission loses the points of all other parts.
         job_verdict: that of the job whose failure leaves `points` unknown, such as `worker_lost`.
         doubts: why it may have to deduct more points.
+        alternatives: for each doubt, the part with that deduction.
     """
 
     name: str
@@ -57,6 +58,7 @@ class Part:
     forfeits: bool = False
     job_verdict: Verdict | None = None
     doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False, kw_only=True)
+    alternatives: tuple[Part, ...] = attrs.field(default=(), kw_only=True)
 
     @property
     def is_failure(self) -> bool:

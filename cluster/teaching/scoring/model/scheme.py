@@ -9,7 +9,8 @@ from typing import Literal
 import attrs
 
 from cluster.formatting import number
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission, confirm
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 
 Comparison = Literal["identical", "exact", "contains", "regex"]
 
@@ -120,7 +121,8 @@ def doubt_ungraded(file: str, criteria: Sequence[Criterion], reason: str, *remed
     points = number(sum(each.points for each in criteria))
     answers = (
         *remedies,
-        confirm(f"not graded: {names}", "Leave these points out of the maximum", Omission),
+        confirm(f"not graded: {names}", "Leave these points out of the maximum"),
         Answer(f"Ignore {file}, and give each test its usual points, or others by name", {"points": {}}),
     )
-    return Doubt(f"{file}: the {points} points of `{names}` cannot be given: {reason}", answers)
+    cause = f"{file}: the {points} points of `{names}` cannot be given: {reason}"
+    return Doubt(cause, answers, code=codes.OTHER_GRADER)

@@ -9,17 +9,25 @@ A check reports a doubt where it finds it, and grading goes on, so that one run 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 
 import attrs
 import msgspec
+from msgspec.structs import replace
 
 from cluster.errors import DetailedConfigError
-from cluster.formatting import abbreviate, pluralize
-from cluster.teaching.scoring.model.doubts import Doubt, Notice, address, apply_answers, list_doubts, unite
-from cluster.teaching.scoring.model.offers import format_setting
-from cluster.teaching.scoring.model.settings import FILE, Settings
+from cluster.formatting import pluralize
+from cluster.teaching.scoring.model.doubts import (
+    Doubt,
+    Notice,
+    address,
+    list_doubts,
+    merge_doubts,
+    name_subject,
+)
+from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.points.doubt_text import describe_doubts
 from cluster.teaching.scoring.points.grades import Grade
 
 
@@ -32,7 +40,9 @@ class Doubtful(DetailedConfigError):
 
     def __init__(self, doubts: Sequence[Doubt], settings: Settings) -> None:
         self.doubts = tuple(list_doubts(doubts, settings))
-        super().__init__(*_describe(self.doubts, settings))
+        count = pluralize(len(self.doubts), "doubt")
+        summary = f"points may be wrong, so grades wait for your answer to {count}"
+        super().__init__(summary, *describe_doubts(self.doubts, settings))
         self.settings = settings
 
 
@@ -43,9 +53,13 @@ def withhold(grade: Grade) -> Grade:
     """
     if grade.rubric is None:
         return grade
-    own = (_assign(each, grade.submission) for each in (*grade.submission.doubts, *grade.doubts))
-    notices = (*grade.rubric.warnings, *own)
-    doubts = tuple(list_doubts(notices, grade.rubric.assignment.settings))
+    settings = grade.rubric.assignment.settings
+    own = [*grade.submission.doubts, *grade.doubts]
+    attempt = _name_attempt(grade.submission) if own and grade.rubric.assignment.is_exercise else ""
+    if attempt:  # an answer may hold for these files, or for all attempts of the student
+        own = [each for each in own if list_doubts([address(each, attempt)], settings)]
+    notices = (*grade.rubric.warnings, *(_assign(each, grade.submission, attempt) for each in own))
+    doubts = tuple(list_doubts(notices, settings))
     if not doubts or grade.submission.is_reference:
         return attrs.evolve(grade, doubts=doubts)
     causes = "; ".join(each.cause for each in doubts if each.students)
@@ -56,47 +70,38 @@ def withhold(grade: Grade) -> Grade:
         notes=grade.submission.notes,
         trouble=f"in doubt: {causes}" if causes else "the assignment is in doubt",
         rubric=grade.rubric,
-        changed_tests=grade.changed_tests,
         doubts=doubts,
     )
 
 
-def _assign(doubt: Doubt, submission: Submission) -> Doubt:
-    """Name the student in a doubt. An exercise grades attempts without names, so a digest stands for one."""
-    name = submission.student.name
-    if not name and address(doubt, "") != doubt:
-        files = sorted((file.name, file.read()) for file in submission.files)
-        name = f"attempt {hashlib.sha256(msgspec.msgpack.encode(files)).hexdigest()[:12]}"
-        doubt = Doubt(f"{doubt.cause} ({name})", doubt.answers)
-    return msgspec.structs.replace(address(doubt, name), students=(submission.student.name,))
+def _assign(doubt: Doubt, submission: Submission, attempt: str) -> Doubt:
+    named = address(doubt, _name_student(submission), attempt)
+    if submission.is_reference:  # an answer about the solution holds for everybody
+        named = replace(named, answers=tuple(replace(each, subject="") for each in named.answers))
+    return replace(named, students=(submission.student.name,))
+
+
+def _name_student(submission: Submission) -> str:
+    return submission.student.name or _name_attempt(submission)
+
+
+def _name_attempt(submission: Submission) -> str:
+    """Return a name for a submission's files."""
+    files = sorted((file.name, file.read()) for file in submission.files)
+    return f"attempt {hashlib.sha256(msgspec.msgpack.encode(files)).hexdigest()[:12]}"
+
+
+def is_answered_for(submission: Submission, subject: str, settings: Settings) -> bool:
+    """Whether the teacher has given the answer with this `subject` for this student alone."""
+    return bool(settings.confirmed) and name_subject(_name_student(submission), subject) in settings.confirmed
 
 
 def collect_doubts(grades: Iterable[Grade]) -> list[Doubt]:
     """Return each doubt of grades that have passed `withhold` once, with all the students that it affects."""
-    found: dict[str, Doubt] = {}
-    for grade in grades:
-        for doubt in grade.doubts:
-            found[doubt.cause] = unite(found[doubt.cause], doubt) if doubt.cause in found else doubt
-    return list(found.values())
+    return merge_doubts(doubt for grade in grades for doubt in grade.doubts)
 
 
 def require_certainty(notices: Iterable[Notice], settings: Settings) -> None:
     """Raise `Doubtful` if one of the warnings is an open doubt."""
     if doubts := list_doubts(notices, settings):
         raise Doubtful(doubts, settings)
-
-
-def _describe(doubts: Sequence[Doubt], settings: Settings) -> Iterator[str]:
-    yield f"points may be wrong, so grades wait for your answer to {pluralize(len(doubts), 'doubt')}"
-    for number, doubt in enumerate(doubts, 1):
-        yield ""
-        yield f"{number}. {doubt.cause}"
-        yield f"   affects: {abbreviate(doubt.students) if doubt.students else 'everybody'}"
-        for letter, answer in zip("abcdefghij", doubt.answers, strict=False):
-            lines = (format_setting(*each) for each in apply_answers(settings, [answer]).items())
-            offered = " and ".join(f"`{line}`" for line in lines)
-            yield f"   {letter}) {answer.meaning}{offered and ': '}{offered}"
-    if likeliest := apply_answers(settings, (doubt.answers[0] for doubt in doubts)):
-        yield ""
-        yield f"To choose each answer a), paste this into {FILE}, in place of the same keys:"
-        yield from (format_setting(*each) for each in likeliest.items())

@@ -9,8 +9,9 @@ from collections.abc import Collection, Sequence
 from cluster.formatting import abbreviate
 from cluster.source.declarations import find_declared_types, find_identifiers
 from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Omission
+from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.points.source_roles import find_reachable
 
 LOMBOK = "lombok"
@@ -43,10 +44,10 @@ def doubt_missing_packages(
         settings = {"leave_out": _shorten_paths(assignment, dependent)}
         if environment.unresolved_groups and _UNSUPPORTED_GROUPS.issuperset(environment.unresolved_groups):
             settings["dependencies"] = []
-        answers.insert(0, Omission("Grade without that part", settings))
+        answers.append(Answer("Grade without that part", settings))
     if not solution and not unsupported:
         answers.append(Answer("If students write this package, add your solution in the folder `solution`"))
-    return Doubt(cause, tuple(answers))
+    return Doubt(cause, tuple(answers), code=codes.MISSING_LIBRARY)
 
 
 def _is_uncovered(assignment: Assignment, sources: Sequence[SourceFile], solution: Collection[str]) -> bool:

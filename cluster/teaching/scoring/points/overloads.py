@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import product
 
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.responses import UnitResult
 from cluster.teaching.scoring.points.rubric import Item, TestId
@@ -43,4 +44,5 @@ def check_overloads(items: Iterable[Item]) -> Iterator[Doubt]:
     for name, count in Counter(f"{owner}.{signature}" for owner, signature, _ in kinds if signature).items():
         if count > 1:
             answers = (Answer("Rename them"), confirm(f"{name} is overloaded", "Grade with these names"))
-            yield Doubt(f"{count} tests are called `{name}`, and can exchange their results", answers)
+            cause = f"{count} tests with different points are called `{name}`, and may be mixed up"
+            yield Doubt(cause, answers, code=codes.UNCLEAR_TEST_NAME)

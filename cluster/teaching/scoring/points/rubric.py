@@ -18,8 +18,9 @@ from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.source.junit_source import DeclaredTest, Outline, find_tests
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.scheme import Selection
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.settings_errors import SettingError
@@ -520,5 +521,6 @@ def check_patterns(settings: Settings, items: Sequence[Item]) -> Iterator[Doubt]
                 Answer(f"It means `{name}`", {"points": {glob.escape(name): weights[pattern], pattern: None}})
                 for name in near
             ]
-            answers.append(Omission("That test no longer exists", {"points": {pattern: None}}))
-        yield Doubt(f"assignment.yml gives points to `{pattern}`, but no test is called so", tuple(answers))
+            answers.append(Answer("That test no longer exists", {"points": {pattern: None}}))
+        cause = f"assignment.yml gives points to `{pattern}`, but no test is called so"
+        yield Doubt(cause, tuple(answers), code=codes.UNCLEAR_TEST_NAME)

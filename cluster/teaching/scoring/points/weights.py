@@ -14,6 +14,7 @@ from cluster.api.points import DEFAULT_POINTS, points_in
 from cluster.formatting import abbreviate, number
 from cluster.source.java_text import ENDING
 from cluster.source.junit_source import DeclaredTest
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.scheme import Scheme, doubt_ungraded
 from cluster.teaching.scoring.model.settings import FILE
@@ -110,9 +111,9 @@ def _check_annotations(rubric: Rubric, tests: Sequence[DeclaredTest]) -> Iterato
         if set(weights.values()) == {DEFAULT_POINTS}:
             continue
         apply = Answer("These are the points", {"points": weights}) if weights else _offer_labels(rubric)
-        ignore = confirm(f"{name} has no points", "It has no points")
-        answers = (apply, ignore) if _WEIGHT_WORD.search(name) else (ignore, apply)
-        yield Doubt(f"{name} may give the tests points, and is not applied", answers)
+        ignore = confirm(f"{name} has no points", "Its values are no points")
+        cause = f"{name} may give the tests their points, and is not applied"
+        yield Doubt(cause, (apply, ignore), code=codes.OTHER_GRADER)
 
 
 def _offer_labels(rubric: Rubric) -> Answer:
@@ -156,4 +157,5 @@ def _check_maximums(rubric: Rubric, tests: Sequence[DeclaredTest]) -> Iterator[D
                 Answer("Correct the tag, or add a solution, whose run shows the number of invocations"),
                 confirm(f"{name} has {number(total)} points", "Grade with these points"),
             )
-            yield Doubt(f"{name} has `{stated}`, but its tests are worth {number(total)} points", answers)
+            cause = f"{name} has `{stated}`, but its tests are worth {number(total)} points"
+            yield Doubt(cause, answers, code=codes.OTHER_GRADER)

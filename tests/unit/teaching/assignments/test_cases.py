@@ -14,7 +14,6 @@ from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome
-from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
 from cluster.teaching.scoring.tasks.requests import Requests
 from tests.support.folders import made
 
@@ -70,7 +69,7 @@ def test_a_file_that_a_call_names_is_data(read_task, name):
         (SOLUTION | PAIR | {"input2.txt": ""}, "", "input2.txt is named like"),
         ({"input1.txt": "1", "output1.txt": "2", "input2.txt": "2"}, "", "input2.txt is named like"),
         ({}, "tests: [{stdin: a}]", "accept any output"),
-        ({"sales.in": "1", "sales.out": "kept", **PAIR}, "output_file: sales.out", "a run may have left"),
+        ({"sales.in": "1", "sales.out": "kept", **PAIR}, "output_file: sales.out", "left over from a run"),
     ],
 )
 def test_each_offered_setting_ends_the_doubt_about_a_test(read_task, files, settings, cause):
@@ -115,8 +114,7 @@ def list_requests(assignment):
 def with_hidden_driver(read_task):
     driver = "class %s { public static void main(String[] a) { System.out.println(Kiln.heat() == %d); } }"
     files = {**PAIR, "2.in": "", "2.out": "", "A.java": driver % ("A", 1), "B.java": driver % ("B", 4711)}
-    assignment = read_task(SOLUTION | files, 'main_class: {"1": A, "2": B}\nhidden: ["2"]')
-    return resolve_roles(assignment, Survey())
+    return read_task(SOLUTION | files, 'main_class: {"1": A, "2": B}\nhidden: ["2"]')
 
 
 def test_the_driver_of_a_hidden_test_is_in_no_job_of_a_visible_test(with_hidden_driver):
@@ -318,4 +316,4 @@ def test_unpaired_file_that_may_be_an_expected_output_is_a_doubt(read_task, give
     inputs = {given.replace("#", number): number for number in "13"}
     assignment = read_task({**inputs, other: "30", **SOLUTION}, f"inputs: {list(inputs)}")
     causes = [doubt.cause for doubt in list_doubts(assignment.warnings, assignment.settings)]
-    assert [cause.partition(" is named after a test")[0] for cause in causes] == [other] * is_doubt
+    assert [cause.split()[0] for cause in causes] == [other] * is_doubt

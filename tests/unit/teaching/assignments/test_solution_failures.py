@@ -1,11 +1,10 @@
 """The warnings and doubts of `publish` about a solution, or the lack of one."""
 
-import pytest
 from click.testing import CliRunner
 
 from cluster.cli import main
 from tests.support.folders import made
-from tests.support.teaching.grading_course import FULL, STUB, TESTS
+from tests.support.teaching.grading_course import STUB, TESTS
 
 
 def test_publish_names_the_tests_that_the_solution_fails(url, tmp_path):
@@ -21,13 +20,3 @@ def test_publish_counts_one_test_in_the_singular_and_marks_its_warnings(url, tmp
     _start, cost, *warnings = result.stderr.splitlines()
     assert {line.partition(":")[0] for line in warnings} == {"warning"}
     assert cost.startswith("An endless loop costs")
-
-
-@pytest.mark.parametrize("folder", ["", "src/test/java/"])
-def test_grade_warns_once_of_changed_test_classes(command, folder, tmp_path):
-    made(tmp_path / "task", **{"Checks.java": TESTS})
-    copies = {"ann": f"// mine\n{TESTS}", "bo": TESTS.replace("pays", "mine"), "cy": TESTS + "class X { }"}
-    for name, text in copies.items():
-        made(tmp_path / "class" / name, **{"Bank.java": FULL, f"{folder}Checks.java": text})
-    (warning,) = (line for line in command("task", "class").output.splitlines() if "`faulty`" in line)
-    assert warning.startswith("warning: bo, cy: changed Checks.java")

@@ -29,7 +29,7 @@ def test_starter_code_that_earns_every_point_is_refused(url, tmp_path):
     [
         ("", "earns 1 of 2 points\n", 0),
         ("out_of: 30\nmanual: {Design: 10}", "earns 10 of 20 points in your tests\n", 0),
-        ("points: {pays: 3}", "earns 3 of 4 points\n", 78),
+        ("points: {pays: 3}", "earns 3 of 4 points [free_points]", 78),
         ("points: {pays: 3}\nconfirmed: [the starter code earns more than half]", "earns 3 of 4 points\n", 0),
         ("points: {pays: 3}\nconfirmed: [the starter code is complete]", "earns 3 of 4 points\n", 0),
     ],

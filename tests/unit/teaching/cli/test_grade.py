@@ -77,12 +77,12 @@ def test_a_solution_that_fails_is_reported(url: str, course: Path) -> None:
     assert (ran.exit_code, "the solution has 0 of 1 points" in ran.stderr) == (78, True)
 
 
-def test_roles_are_printed_once_with_those_that_the_submissions_decide(url: str, course: Path) -> None:
+def test_only_the_files_of_the_task_are_named_as_students_work(url: str, course: Path) -> None:
     made(course, **{"bank/Bank.java": "class Bank { }"})
     made(course, **{f"{folder}/Rate.java": "class Rate { }" for folder in ("bank", "bank/solution")})
     ran = CliRunner().invoke(main, ["grade", "--gateway", url, str(course / "bank"), str(course / "class")])
     roles = [line for line in ran.stdout.splitlines() if line.startswith(" ") and ".java" in line]
-    assert roles == ["  students write: Bank.java, Rate.java", "  decided by the submissions: Rate.java"]
+    assert roles == ["  students write: Bank.java; they may also change 1 other file"]
 
 
 def test_mistakes_are_one_line_each(url: str, course: Path) -> None:

@@ -15,6 +15,7 @@ from cluster.source.declarations import Declarations, find_identifiers, read_dec
 from cluster.source.java_text import ENDING
 from cluster.source.junit_source import declares_tests
 from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import FaultyVersion, Role, SourceFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.file_reasons import FileReason
@@ -62,7 +63,8 @@ def check_unread(files: Mapping[str, Entry]) -> list[Doubt]:
         f"Give each version a folder `{FOLDER}/NAME`, with a class that the folder `solution` has too"
     )
     answers = (move, Answer("They are no versions", {"leave_out": [FOLDER]}))
-    return [Doubt(f"{abbreviate(unread)}: no faulty version is read from there", answers)] if unread else []
+    cause = f"{abbreviate(unread)} is in the folder `{FOLDER}`, but is not used as a faulty version"
+    return [Doubt(cause, answers, code=codes.FAULTY_VERSION)] if unread else []
 
 
 def _is_in_package(source: Declarations) -> bool:

@@ -27,6 +27,7 @@ from cluster.formatting import abbreviate
 from cluster.projects.data_files import NamedPaths, is_document
 from cluster.source.declarations import list_classes
 from cluster.teaching.scoring.files.contents import read_project
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import (
     Assignment,
     Environment,
@@ -34,7 +35,7 @@ from cluster.teaching.scoring.model.assignment import (
     ProvidedFiles,
     Role,
 )
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.settings import FILE, FaultySettings
@@ -81,8 +82,8 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
         raise ConfigError("no faulty version is usable, so nothing is graded:", *lines)
     warnings: list[Notice] = []
     for path, text in unusable.items():
-        omit = confirm(f"{path} is unusable", "Grade without it", Omission)
-        warnings.append(Doubt(f"{path} gives no points: it {text}", (omit, Answer("Correct that version"))))
+        answers = (Answer("Correct that version"), confirm(f"{path} is unusable", "Grade without it"))
+        warnings.append(Doubt(f"{path} gives no points: it {text}", answers, code=codes.FAULTY_VERSION))
     own = assignment.settings.faulty or FaultySettings()
     if own.wrong_tests is UNSET:  # an exercise stores the limit, so that every gateway applies the same
         own = replace(own, wrong_tests=WRONG_TESTS)
@@ -219,9 +220,12 @@ def _try_own_tests(rubric: Rubric, environment: Environment, solution: Contents)
         return []
     lines = [part.trouble or part.summary, *part.details, *(each.describe() for each in part.findings[:3])]
     missed = abbreviate([each.name for each in rubric.assignment.faulty if each.name not in caught])
-    answers = (confirm(f"tests can catch {missed}", "Other tests can"), Answer("Correct or remove them"))
+    answers = (
+        confirm(f"tests can catch {missed}", "Better tests can catch them"),
+        Answer("Correct or remove these versions"),
+    )
     cause = f"the tests in the solution do not catch every faulty version: {'; '.join(lines)}"
-    return [Doubt(cause, answers)]
+    return [Doubt(cause, answers, code=codes.FAULTY_VERSION)]
 
 
 def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[str]]:
@@ -239,6 +243,6 @@ def _try_public_tests(rubric: Rubric, environment: Environment) -> Rounds[list[s
     _part, caught = yield from scorer.assess(nobody, Contents(sources, {}, ()), keep_copies=True)
     warning = (
         f"your visible tests catch {abbreviate(sorted(caught))}: students who have them earn these points "
-        "with a slightly changed copy"
+        "with a slightly changed copy. Hide those tests, or change the versions"
     )
     return [warning] if caught else []

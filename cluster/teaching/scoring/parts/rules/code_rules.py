@@ -18,8 +18,17 @@ from cluster.api.schemas import LimitsAsked, RunRequest, UnitTestsAsked, UsesAsk
 from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import read_project
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Environment
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm, confirm_for_student
+from cluster.teaching.scoring.model.doubts import (
+    Answer,
+    CitedLine,
+    Doubt,
+    Evidence,
+    Notice,
+    confirm,
+    confirm_for_student,
+)
 from cluster.teaching.scoring.model.equivalents import find_equivalents
 from cluster.teaching.scoring.model.part import FINDINGS_MAX, Finding, Part
 from cluster.teaching.scoring.model.settings import FILE, RuleSettings
@@ -74,10 +83,10 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
         part = scorer.judge(scan)
         cause = f"the {name} breaks a rule: {abbreviate([each.describe() for each in part.findings])}"
         if part.is_failure and scan is first:  # a solution shows that students can do without
-            keep = confirm(f"the {name} breaks a rule", "Students must keep it")
-            warnings.append(Doubt(cause, (Answer("Correct `rules`"), keep)))
+            keep = confirm(f"the {name} breaks a rule", "The rule holds for students all the same")
+            warnings.append(Doubt(cause, (Answer("Correct `rules`"), keep), code=codes.SOLUTION_FAILS))
         elif part.findings:
-            warnings.append(cause)
+            warnings.append(f"{cause}. Students who keep that code break it too: remove the use")
     assignment = assignment.with_settings(rules=tuple(_allow_own_equivalents(rules, scans)))
     rubric = attrs.evolve(rubric, assignment=assignment, parts={**rubric.parts, NAME: 0.0})
     return rubric.with_warnings(*warnings)
@@ -153,25 +162,27 @@ class RuleScorer:
                 file = use.file.removeprefix(self._root)
                 findings.setdefault((file, use.line, api), Finding(file, use.line, message))
         count = len(findings)
-        return Part(
-            NAME,
-            0.0 - sum(rule.penalty for rule in broken if rule.penalty != "all"),
-            0.0,
-            f"{count} forbidden uses" if count > 1 else f"{count or 'no'} forbidden use",
+        evaded = list(self._doubt_equivalents(scan.found, broken))
+        return attrs.evolve(
+            _deduct(broken),
+            summary=f"{count} forbidden uses" if count > 1 else f"{count or 'no'} forbidden use",
             findings=tuple(findings[key] for key in sorted(findings)[:FINDINGS_MAX]),
-            forfeits=any(rule.penalty == "all" for rule in broken),
-            doubts=tuple(self._doubt_equivalents(scan.found, broken)),
+            doubts=tuple(doubt for _rule, doubt in evaded),
+            alternatives=tuple(_deduct([*broken, rule]) for rule, _doubt in evaded),
         )
 
-    def _doubt_equivalents(self, uses: Sequence[ApiUse], broken: Sequence[RuleSettings]) -> Iterator[Doubt]:
-        """Yield a doubt for the first use of each equivalent, unless its rule is broken anyway."""
+    def _doubt_equivalents(
+        self, uses: Sequence[ApiUse], broken: Sequence[RuleSettings]
+    ) -> Iterator[tuple[RuleSettings, Doubt]]:
+        """Yield the rule and a doubt for the first use of each equivalent, unless the rule is broken."""
         allowed = [name for rule in self._rules for name in rule.allowed]
         first = {use.api: use for use in reversed(uses) if not is_covered(_name_target(use), allowed)}
         for rule, name, other in self._equivalents:
             if rule not in broken and (use := first.pop(other, None)):
-                place = f"{use.file.removeprefix(self._root)}:{use.line}"
-                cause = f"{place} uses {other}, which can replace the forbidden {name}"
-                yield Doubt(cause, _answer_equivalent(rule, other))
+                line = CitedLine(use.file.removeprefix(self._root), use.line)
+                cause = f"students use {other}, which can replace the forbidden {name}"
+                answers = _answer_equivalent(rule, other)
+                yield rule, Doubt(cause, answers, code=codes.RULE_EVADED, evidence=(Evidence(lines=(line,)),))
 
     def _read(self, contents: Contents, results: Sequence[ProgramOutcome]) -> Rounds[_Scan]:
         """Return the uses that the results report. A program that was not compiled ran nothing."""
@@ -210,16 +221,19 @@ class RuleScorer:
         return attrs.evolve(task, request=request, key=key, tests=task.tests[:1], keys=keys)
 
 
-def _answer_equivalent(rule: RuleSettings, other: str) -> tuple[Answer, ...]:
-    """Return the answers about an equivalent. The first is preselected, so it must not cost points."""
+def _deduct(broken: Sequence[RuleSettings]) -> Part:
+    points = 0.0 - sum(rule.penalty for rule in broken if rule.penalty != "all")
+    return Part(NAME, points, 0.0, forfeits=any(rule.penalty == "all" for rule in broken))
 
+
+def _answer_equivalent(rule: RuleSettings, other: str) -> tuple[Answer, ...]:
     def extend(key: str) -> dict[str, Any]:
         fields = list_given(rule)
         names = fields.get(key, ())
         return {"rules": [{**fields, key: [*([names] if isinstance(names, str) else names), other]}]}
 
     return (
-        confirm_for_student(f"may use {other}", "Accept it in this submission"),
+        confirm_for_student(f"may use {other}", "Accept it for the students whom you name"),
         Answer("Extend the rule, so that it forbids this too", extend("forbid")),
         Answer("Extend the rule, so that it allows this for everybody", extend("allow")),
     )

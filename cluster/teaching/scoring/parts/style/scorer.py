@@ -68,11 +68,11 @@ class _Report(msgspec.Struct, frozen=True):
     error: str = ""
 
 
-def give_up(assignment: Assignment, cause: str) -> str:
-    """Return the warning that style is not graded. If it has points, raise `ConfigError` instead."""
+def give_up(assignment: Assignment, cause: str) -> list[str]:
+    """Return the note that style is not checked, if `style` asks for it. With points, raise `ConfigError`."""
     if assignment.settings.style_settings.points:
         raise ConfigError(f"style has points, and Checkstyle cannot run: {cause}")
-    return f"style is not checked: {cause}. `style: false` in assignment.yml turns Checkstyle off"
+    return [f"style is not checked: {cause}"] if assignment.settings.style else []
 
 
 def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
@@ -94,7 +94,7 @@ def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
                 if result.report
                 else f"its job failed: {error}. Repeat the command, or ask the cluster's operator"
             )
-            warnings = (*rubric.warnings, give_up(assignment, cause))
+            warnings = (*rubric.warnings, *give_up(assignment, cause))
             return attrs.evolve(rubric, assignment=attrs.evolve(assignment, style=None), warnings=warnings)
     return attrs.evolve(rubric, parts={**rubric.parts, NAME: assignment.settings.style_settings.points})
 

@@ -64,24 +64,24 @@ def test_options_reach_the_request_and_the_rest_is_named(run, gateway):
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
-    ("tags", "settings", "maximum", "warning"),
+    ("tags", "settings", "maximum"),
     [
-        ("excludeTags 'bonus'", "", 1, "do not count"),
-        ("excludeTags 'bonus'", "test_files: [BankTest.java]", 2, ""),
-        ("excludeTags 'bonus'", "points: {owes: 5}", 6, ""),
-        ("excludeTags 'bonus'", "groups: [{tests: 'Bank*.ow*', points: 3}]", 4, ""),
-        ("excludeTags 'bonus'", "points: {owes: 0, '*': 1}", 1, "do not count"),
-        ("excludeTags 'bonus'", "points: {'*': 1}", 1, "do not count"),
-        ("includeTags 'other'", "", 2, "select no test"),
+        ("excludeTags 'bonus'", "", 1),
+        ("excludeTags 'bonus'", "test_files: [BankTest.java]", 2),
+        ("excludeTags 'bonus'", "points: {owes: 5}", 6),
+        ("excludeTags 'bonus'", "groups: [{tests: 'Bank*.ow*', points: 3}]", 4),
+        ("excludeTags 'bonus'", "points: {owes: 0, '*': 1}", 1),
+        ("excludeTags 'bonus'", "points: {'*': 1}", 1),
+        ("includeTags 'other'", "", 2),
     ],
 )
 def test_excluded_tests_do_not_count_unless_assignment_yml_names_them_or_none_is_left(
-    run, tags, settings, maximum, warning
+    run, tags, settings, maximum
 ):
-    grade, warnings = run(
+    grade, _warnings = run(
         {"build.gradle": f"test {{ useJUnitPlatform {{ {tags} }} }}", "assignment.yml": settings}
     )
-    assert (grade.points, grade.points_max, warning in warnings) == (1, maximum, True)
+    assert (grade.points, grade.points_max) == (1, maximum)
 
 
 def test_a_class_that_a_classroom_command_names_counts_despite_the_poms_exclusion(run):

@@ -45,7 +45,7 @@ def test_second_submission_inside_another_folder_is_a_doubt(tmp_path, names):
     files = [f"export/{names[0]}", "export/" + names[0].replace("1", "3").replace("5", "7")]
     found = find(tmp_path, [*files, *(f"late/again/{name}" for name in names)], "export", "late")
     (doubt,) = (doubt for each in found for doubt in each.doubts)
-    assert "late/again has a second submission" in doubt.cause
+    assert (doubt.code, "late/again" in doubt.cause) == ("unclear_student", True)
 
 
 @pytest.mark.parametrize("paths", [["export", "late"], ["."]])

@@ -37,7 +37,7 @@ def test_failure_beside_guessed_letters_is_a_doubt(command, tmp_path, expected, 
     result = command("task", "class")
     assert (result.exit_code == 78, "affects: ann\n" in result.output) == (is_doubtful, is_doubtful)
     if is_doubtful:
-        assert "a) the encoding is another one" in result.output
+        assert "[guessed_encoding]" in result.output
         folder(tmp_path, {"task/assignment.yml": "confirmed: ['ann: Windows-1252']"})
         assert command("task", "class").exit_code == 0
 

@@ -33,7 +33,7 @@ DOUBTS = {
     "no test is called so": ({"assignment.yml": "points: {pays: 1, owez: 9}"}, [(1, 10), (1, 2)]),
     "`owez`": ({"assignment.yml": "groups: [{tests: [pays, owez], points: 3}]"}, [(3, 4)]),
     "@Score may give": (mark("@Score(9)"), [(1, 10), (1, 2)]),
-    "@Question may give": (mark("@Question(9)"), [(1, 2), (1, 10)]),
+    "@Question may give": (mark("@Question(9)"), [(1, 10), (1, 2)]),
     '@Tag("weight:…")': (mark('@Tag("weight:9")'), [(1, 10), (1, 2)]),
     "2 of 2 tests are disabled": (
         {"Checks.java": TESTS.replace("@Test", '@Disabled("a) b") @Test')},
@@ -58,7 +58,7 @@ DOUBTS = {
         classroom(("mvn test", 5)) | {"assignment.yml": "tests: [{expected: a, points: 0}]"},
         [(1, 2)],
     ),
-    "steps are not applied": (
+    "steps that are not run": (
         {".github/workflows/grading.yml": "jobs: {a: {steps: [{run: ./count}]}}"},
         [(1, 2), (1, 2)],
     ),
@@ -117,7 +117,7 @@ def test_no_answer_drops_another_graders_points_without_saying_so(run):
     compilation = '[{"title": "Compilation", "command": "javac Checks.java", "points": 2},'
     files = {"Checks.java": TESTS, "Other.java": OTHER, "config.json": SUBMITTY.replace("[", compilation)}
     (doubt,) = run({**files, **SOLUTION}).doubts
-    step, keep, ignore = doubt.answers
+    keep, step, ignore = doubt.answers
     assert (step.settings, keep.settings) == ({}, {"points": {"Checks": 8, "Other": 4, "*": 0}})
     assert "nobody gets those of Compilation: 2" in keep.meaning
     assert ignore.meaning.startswith("Ignore these weights")

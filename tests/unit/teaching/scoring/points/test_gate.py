@@ -2,13 +2,14 @@
 
 import attrs
 import pytest
+from msgspec.structs import replace
 
 from cluster.teaching.scoring.feedback import feedback, gradescope_json, junit_xml
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import (
     Answer,
     Doubt,
-    Omission,
+    Evidence,
     apply_answers,
     confirm,
     confirm_for_student,
@@ -17,7 +18,13 @@ from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import read_settings
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.points.gate import Doubtful, collect_doubts, require_certainty, withhold
+from cluster.teaching.scoring.points.gate import (
+    Doubtful,
+    collect_doubts,
+    is_answered_for,
+    require_certainty,
+    withhold,
+)
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.rubric import Rubric
 
@@ -72,29 +79,41 @@ def test_a_personal_confirmation_ends_the_doubt_only_for_the_named_students():
     assert [withhold(grade).points for grade in grades] == [1, 1, None]
 
 
-def test_a_personal_confirmation_in_an_exercise_holds_for_one_attempt():
+def test_any_answer_with_a_subject_can_be_given_for_one_student():
+    doubt = Doubt(
+        "it is used", (Answer("Allow it", {"protected": ["reflection"]}, "may use it"), *DOUBT.answers)
+    )
+    settings = "confirmed: ['ann: may use it', 'bo: odd secret']"
+    grades = [create_grade(name, own=(doubt,), settings=settings) for name in ("ann", "bo", "cy")]
+    assert [withhold(grade).points for grade in grades] == [1, 1, None]
+    allowed = [is_answered_for(grade.submission, "may use it", read(settings)) for grade in grades]
+    assert allowed == [True, False, False]
+
+
+def test_one_cause_is_one_doubt_with_the_evidence_of_each_student():
+    def grade(name, points):
+        return withhold(create_grade(name, own=(replace(DOUBT, evidence=(Evidence(points=points),)),)))
+
+    (doubt,) = collect_doubts([grade("ann", 0), grade("bo", 1)])
+    assert (doubt.evidence, doubt.answers) == ((Evidence("ann", 0), Evidence("bo", 1)), DOUBT.answers)
+
+
+@pytest.mark.parametrize("name", ["", "ann"])
+def test_a_personal_confirmation_in_an_exercise_holds_for_one_attempt(name):
     def grade(content, settings=""):
-        attempt = Submission(Student(""), (File.of("A.java", content).as_entry("A.java"),))
-        return withhold(attrs.evolve(create_grade(own=(PERSONAL,), settings=settings), submission=attempt))
+        attempt = Submission(Student(name), (File.of("A.java", content).as_entry("A.java"),))
+        rubric = Rubric(Assignment("Bank", read(settings), "").as_exercise(()), ())
+        return withhold(attrs.evolve(create_grade(own=(PERSONAL,)), submission=attempt, rubric=rubric))
 
     settings = format_setting("confirmed", grade(b"one").doubts[0].answers[0].settings["confirmed"])
     assert (grade(b"one", settings).points, grade(b"two", settings).points) == (1, None)
 
 
-@pytest.mark.parametrize("others", [(), (Answer("Correct it"),), DOUBT.answers[1:]])
-def test_an_answer_that_drops_tests_is_offered_but_not_pasted(others):
-    omission = Omission("Drop it", {"leave_out": ["ATest.java"]})
-    with pytest.raises(Doubtful) as raised:
-        require_certainty([Doubt("it is odd", (omission, *others))], read(""))
-    first, second, *_others = raised.value.doubts[0].answers
-    assert (first.settings, second) == ({}, omission)
-
-
-def test_the_first_answers_of_all_doubts_are_printed_as_one_setting_for_each_key():
+def test_all_open_doubts_are_raised_together():
     other = Doubt("slow is odd", (Answer("Less", {"points": {"slow": 1}}),))
     with pytest.raises(Doubtful) as raised:
-        require_certainty(["a note", DOUBT, other], read("points: 2"))
-    assert raised.value.problems[-1] == 'points: {slow: 1, secret: 0, "*": 2}'
+        require_certainty(["a note", DOUBT, other, DOUBT], read(""))
+    assert raised.value.doubts == (DOUBT, other)
 
 
 @pytest.mark.parametrize(

@@ -31,7 +31,7 @@ def write_drills(package):
 def test_a_drill_that_the_solution_does_not_cover_is_offered_for_leave_out(tmp_path):
     found = doubt(tmp_path, write_drills("org.web"), "org.web")
     assert "(Clock.java uses it)" in found.cause
-    assert [each.settings for each in found.answers] == [{"leave_out": ["Clock.java", "ClockTest.java"]}, {}]
+    assert [each.settings for each in found.answers] == [{}, {"leave_out": ["Clock.java", "ClockTest.java"]}]
 
 
 def test_a_test_of_the_solution_needs_its_library(tmp_path):
@@ -47,6 +47,6 @@ def test_a_solution_is_asked_for_if_there_is_none(tmp_path):
 
 def test_the_files_and_the_dependency_of_javafx_are_left_out_even_without_a_solution(tmp_path):
     found = doubt(tmp_path, write_drills("javafx.scene"), "javafx.scene", (), groups=("org.openjfx",))
-    omit, step = found.answers
+    step, omit = found.answers
     assert omit.settings == {"leave_out": ["Clock.java", "ClockTest.java"], "dependencies": []}
     assert step.meaning.startswith("JavaFX's windows do not run here")

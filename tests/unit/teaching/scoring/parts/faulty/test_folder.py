@@ -76,4 +76,4 @@ def test_a_test_class_is_starter_code_only_if_it_is_empty_or_named(load, text, s
 )
 def test_a_version_without_its_folder_or_without_a_solution_is_named_in_a_warning(load, files):
     (warning,) = load(TESTS | files).warnings
-    assert warning.cause.startswith(f"{min(files)}: no faulty version is read")
+    assert (warning.code, warning.cause.split()[0]) == ("faulty_version", min(files))

@@ -4,12 +4,14 @@ import attrs
 import pytest
 
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import apply_answers
+from cluster.teaching.scoring.model.doubts import CitedLine, apply_answers
 from cluster.teaching.scoring.model.equivalents import find_equivalents
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import JavaSettings, RuleSettings, Settings, read_settings
-from cluster.teaching.scoring.model.submission import Contents
+from cluster.teaching.scoring.model.submission import Contents, Student, Submission
+from cluster.teaching.scoring.parts.part_doubts import measure_doubts
 from cluster.teaching.scoring.parts.rules.code_rules import RuleScorer
+from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Item, Rubric
 from cluster.teaching.scoring.tasks.options import INDIRECT_CALLS
@@ -145,15 +147,26 @@ def test_an_equivalent_is_a_doubt_whose_answers_extend_the_rule_and_keep_its_pen
     settings = Settings(rules=(RuleSettings("java.io"), RuleSettings(SORT, penalty=2, message="By hand.")))
     part = judge(settings.rules, PARALLEL)
     (doubt,) = part.doubts
-    assert (part.points, doubt.cause.split()[0]) == (0, "Main.java:7")
+    assert (part.points, doubt.evidence[0].lines) == (0, (CitedLine("Main.java", 7),))
     accept, *extensions = doubt.answers
-    assert [*accept.settings] == ["confirmed"]
+    assert accept.subject == f"may use {PARALLEL.api}"
     for answer, points in zip(extensions, (-2, 0), strict=True):
         (line,) = (format_setting(*each) for each in apply_answers(settings, [answer]).items())
         rules = read_settings(line.encode()).rules
         assert [(rule.penalty, rule.message) for rule in rules] == [("all", ""), (2, "By hand.")]
         answered = judge(rules, PARALLEL)
         assert (answered.points, answered.doubts) == (points, ())
+
+
+@pytest.mark.parametrize(
+    ("share", "penalty", "expected"), [(1.0, 2, [(5, 3)]), (1.0, "all", [(5, 0)]), (0.0, 2, [])]
+)
+def test_an_equivalent_is_asked_about_with_the_points_either_way_if_they_differ(share, penalty, expected):
+    part = judge((RuleSettings(SORT, penalty=penalty),), PARALLEL)
+    rubric = Rubric(Assignment("", Settings(), ""), (Item("1", "1", (), 5),))
+    grade = Grade(Submission(Student("ann"), ()), 5 * share, 5, (Test("1", "1", "ok", share, 5),))
+    evidence = [doubt.evidence[0] for doubt in measure_doubts(rubric, grade, [part])]
+    assert [(each.points, each.other_points) for each in evidence] == expected
 
 
 def test_answers_about_two_equivalents_change_one_rule():

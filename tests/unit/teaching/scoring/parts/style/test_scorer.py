@@ -40,6 +40,7 @@ PROJECT = {
     f"{MAIN}shop/Cart.java": STARTER,
     "solution/Cart.java": CART,
 }
+REQUESTED = {"assignment.yml": "style: true"}
 POINTS = {"assignment.yml": "style: {points: 5, penalty: 0.5}"}
 
 
@@ -138,10 +139,13 @@ def test_the_installed_package_replaces_an_unusable_version_and_both_are_named(p
         ({"c.xml": "<module"}, "c.xml is not well-formed"),
     ],
 )
-def test_a_broken_configuration_is_a_warning_unless_style_has_points(prepare, tmp_path, files, cause):
+def test_a_broken_configuration_matters_only_if_assignment_yml_asks_for_style(
+    prepare, tmp_path, files, cause
+):
     (tmp_path / "secret").write_text(configuration())
     assignment, _environment = prepare(files)
-    assert assignment.style is None
+    assert (assignment.style, assignment.warnings) == (None, ())
+    assignment, _environment = prepare({**files, **REQUESTED})
     assert cause in assignment.warnings[0]
     with pytest.raises(ConfigError, match=cause):
         prepare({**files, **POINTS})
@@ -221,7 +225,7 @@ def test_points_follow_the_report_and_only_if_the_assignment_gives_some(prepare,
     ids=["upload", "size", "limit"],
 )
 def test_a_gateway_that_refuses_the_job_stops_only_style(prepare, problem):
-    assignment, environment = prepare({})
+    assignment, environment = prepare(REQUESTED)
     steps = JobQueue("", InMemory()).run(style.verify(Rubric(assignment, ()), environment))
 
     def take_steps():
