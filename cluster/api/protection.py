@@ -36,9 +36,7 @@ REMEDIES = (
 
 _REPLACEMENTS = {
     "java.lang.Throwable.getStackTrace": "print the exception, or call printStackTrace()",
-    "java.lang.Throwable.printStackTrace": "call it without an argument",
-    "java.nio.file.Files.copy": "copy from or to a stream",
-    "java.nio.file.Files.move": "use File.renameTo",
+    "java.lang.Throwable.printStackTrace": "pass System.err, or no argument",
 }
 """Allowed equivalents of forbidden APIs that ordinary programs use."""
 

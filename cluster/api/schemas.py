@@ -19,7 +19,9 @@ from cluster.api.doubts import Doubt
 from cluster.api.jars import JARS_MAX
 from cluster.api.removed_fields import RefusesRemovedFields
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
+from cluster.wire.file_uses import FileUse
 from cluster.wire.hints import Hint
+from cluster.wire.jobs import EMPTY_FOLDER as EMPTY_FOLDER
 from cluster.wire.jobs import (
     LINTS,
     SEED_MAX,
@@ -41,8 +43,6 @@ FILES_MAX = 100
 """Files of one program in the drop-in interfaces."""
 COPIES_MAX = 3
 """Data files that may be a `copy_of` the same one, so that a small request stays a small job."""
-EMPTY_FOLDER = ".javacluster-folder"
-"""For a data file of this name, the launcher creates only the folder."""
 PROGRAM_FILES_MAX = 2500
 """Files of one program in `/v1`, sources and data: 2,000 of a submission, and those of its assignment."""
 TESTS_MAX = 100
@@ -475,6 +475,7 @@ class _RunKeywords(Asked, frozen=True, kw_only=True):
 
     seed: Annotated[float, Meta(ge=0, le=SEED_MAX, multiple_of=1)] | UnsetType = UNSET
     display: Display | UnsetType = UNSET
+    watch_files: bool = False
 
 
 class RunRequest(_RunKeywords, frozen=True):
@@ -508,6 +509,7 @@ class RunRequest(_RunKeywords, frozen=True):
         seed: fixes the numbers of `Random`, `Math.random`, `ThreadLocalRandom` and `Collections.shuffle`, so
             that a run can be repeated.
         display: where Swing's dialogs and windows appear. By default, the JVM is headless.
+        watch_files: the result lists the files that were used, in `file_uses`.
         progress: send the job's events while it runs, not at its end.
         tenant: name of the client, if the gateway has no tokens. Queuing is fair between tenants.
     """
@@ -746,6 +748,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
             points. `points` is null if a checker failed.
         left_out: files of the program that were ignored, because the tests or a library have them.
         opened_files: the secret files of the unit tests that the program opened, or tried to open.
+        file_uses: the files that the runs or the unit tests used; present with `watch_files`, if any ran.
         unverified: how the program could have influenced its unit tests; empty if the analysis found no way.
             Absent if there was no analysis, as without unit tests.
         uses: the uses of the APIs in the request's `uses`; present if the program was compiled.
@@ -770,6 +773,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     points_max: float | UnsetType = UNSET
     left_out: tuple[str, ...] | UnsetType = UNSET
     opened_files: tuple[str, ...] | UnsetType = UNSET
+    file_uses: tuple[FileUse, ...] | UnsetType = UNSET
     unverified: tuple[UnverifiedReason, ...] | UnsetType = UNSET
     uses: UseReport | UnsetType = UNSET
     runs: tuple[RunResult, ...] = ()

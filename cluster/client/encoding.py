@@ -158,6 +158,7 @@ class ProgramParts(TypedDict, total=False):
     trace: bool | TraceAsked
     seed: int
     display: Display | Literal["none", "console", "windows", "auto"]
+    watch_files: bool
     tenant: str
     label: str
     callback: str

@@ -9,7 +9,7 @@ import re
 from collections.abc import Collection
 
 from cluster.version import LEVEL
-from cluster.wire.jobs import Features, Helper, Judging, Program
+from cluster.wire.jobs import EMPTY_FOLDER, Features, Helper, Judging, Program
 from cluster.wire.runtimes import java_need, library_need
 
 UNIT_TESTS = "unit-tests"
@@ -60,6 +60,7 @@ def list_needs(program: Program, *, interactive: bool = False) -> Features:
         JARS: any(upload.jar for upload in program.uploads),
         LARGE_INPUTS: has_large_input(program),
         INTERACTIVE: interactive,
+        level_need(LEVEL): program.options.watches_files or _has_folder_of_tests(program),
     }
     needs = [feature for feature in is_used if is_used[feature]]
     needs += [java_need(asked.java) for asked in all_options if asked.java]
@@ -71,6 +72,11 @@ def has_large_input(program: Program) -> bool:
     """Return whether the input of a test consists of several uploads."""
     tests = [upload.number for upload in program.uploads if upload.place == "stdin"]
     return len(set(tests)) < len(tests)
+
+
+def _has_folder_of_tests(program: Program) -> bool:
+    files = program.unit_tests.files if program.unit_tests is not None else ()
+    return any(file.name.endswith(f"/{EMPTY_FOLDER}") for file in files)
 
 
 def _list_helpers(judging: Judging | None) -> list[Helper]:

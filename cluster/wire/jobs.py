@@ -11,6 +11,7 @@ from typing import Annotated
 import msgspec
 
 from cluster.limits import MIB, RUNS_MAX, Limits
+from cluster.wire.file_uses import FileUse
 from cluster.wire.hints import Hint
 from cluster.wire.queries import Query, QueryResult
 from cluster.wire.traces import Tracing
@@ -19,6 +20,9 @@ from cluster.wire.windows import Display, Picture
 
 JARS_BYTES_MAX = 64 * MIB
 """Size of all jars of one program."""
+
+EMPTY_FOLDER = ".javacluster-folder"
+"""The name of a data file that stands for its folder, which then exists and is writable."""
 
 ANONYMOUS = "@anonymous"
 """`Job.tenant` of clients without a tenant; no tenant's name has an `@`."""
@@ -90,7 +94,9 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         werror: a warning fails the compilation, as with `javac -Werror`.
         properties: system properties as pairs of name and value, sorted by name, as with `java -D`.
         expected_class: the class that `java NAME` would start, for programs without `main_class`. If the
-            program has this class, no other one starts. With or without it, `main` comes before `run()`.
+            program has this class, no other one starts.
+        prefers_run: `run()` counts as much as `main` in the search for the class, and wins in a class that
+            has both. This is the contract of `/compileandrun`.
         assertions_off: the client has switched off `assert` statements. Otherwise its gateway sets
             `assertions` for unit tests, and a program gets a hint.
         uses: the APIs whose uses the compiler reports.
@@ -99,6 +105,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         seed: fixes the random numbers of each run; from 0 to `SEED_MAX`.
         display: where dialogs and windows appear.
         live_windows: the client of an interactive job shows the windows, and sends their events.
+        watches_files: the result lists the files that the runs have used.
     """
 
     assertions: bool = False
@@ -120,6 +127,8 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     seed: int | None = None
     display: Display = Display.NONE
     live_windows: bool = False
+    watches_files: bool = False
+    prefers_run: bool = False
 
 
 DEFAULT_OPTIONS = Options()
@@ -369,6 +378,7 @@ def allows_sharing(program: Program) -> bool:
         and program.sharing is not Sharing.OFF
         and program.return_files is None
         and program.options.seed is None
+        and not program.options.watches_files
         and not (has_interactor or program.options.libraries)
     )
 
@@ -464,6 +474,7 @@ class Compilation(msgspec.Struct, frozen=True):
         java: version of the JDK that compiled the program and runs it, such as `21.0.5`.
         hints: those that only a worker can find, as about the entry point or something that a library lacks.
         uses: the result of `Options.uses`.
+        missing_package: if the first error is an unknown name, the JDK's package with a class of that name.
     """
 
     diagnostics: tuple[Diagnostic, ...] = ()
@@ -476,6 +487,7 @@ class Compilation(msgspec.Struct, frozen=True):
     java: str = ""
     hints: tuple[Hint, ...] = ()
     uses: UseReport | msgspec.UnsetType = msgspec.UNSET
+    missing_package: str | msgspec.UnsetType = msgspec.UNSET
 
 
 class Run(msgspec.Struct, frozen=True):
@@ -503,6 +515,7 @@ class Run(msgspec.Struct, frozen=True):
         stack: where the program's threads were at its time limit.
         windows: those that were visible at its end, from back to front. Unset if it had no screen.
         files_removed: the given files that are gone, if `Program.return_files` asks for the changed ones.
+        file_uses: the result of `Options.watches_files`.
     """
 
     verdict: Verdict
@@ -531,6 +544,7 @@ class Run(msgspec.Struct, frozen=True):
     stack: str | msgspec.UnsetType = msgspec.UNSET
     windows: tuple[Picture, ...] | msgspec.UnsetType = msgspec.UNSET
     files_removed: tuple[str, ...] | msgspec.UnsetType = msgspec.UNSET
+    file_uses: tuple[FileUse, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class TestVerdict(enum.StrEnum):
@@ -781,6 +795,7 @@ class JobResult(msgspec.Struct, frozen=True):
         trace: the result of `Options.trace`: a `Trace` as JSON, which only the gateway needs to decode.
         transfer_s: the part of `queue_s` that is due to uploads, or to a large job or result.
         opened_files: the `UnitTests.secret_files` that the program opened, or tried to open.
+        file_uses: the result of `Options.watches_files` for unit tests. Otherwise each run has its own.
     """
 
     verdict: Verdict
@@ -803,6 +818,7 @@ class JobResult(msgspec.Struct, frozen=True):
     trace: bytes | msgspec.UnsetType = msgspec.UNSET
     transfer_s: float = 0.0
     opened_files: tuple[str, ...] = ()
+    file_uses: tuple[FileUse, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:

@@ -40,6 +40,7 @@ CHECKED_ONCE = frozenset(
     {
         "test_forbidden_stubs",
         "test_namesakes",
+        "test_ordinary_code",
         "test_protected_tests",
         "test_shared_jvm",
         "test_static_imports",

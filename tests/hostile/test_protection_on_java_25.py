@@ -8,6 +8,8 @@ from cluster.java.jdk.discover import list_standard_homes, newest_by_release
 from cluster.wire.jobs import Verdict
 from tests.support.engine.further_jdk import list_jdk_homes
 from tests.support.engine.java_driver import JavaDriver
+from tests.support.programs.file_uses import check_file_uses
+from tests.support.programs.ordinary_code import check_moves_and_copies, check_textbook_code
 from tests.support.programs.secret_files import check_spies, check_supplied_code
 from tests.support.programs.submissions import JUNIT5, submit, sum_points
 
@@ -92,3 +94,8 @@ def test_tests_draw_from_their_own_generators(newest):
         assertTrue(DoubleStream.generate(Math::random).limit(1).sum() < 1);
         assertEquals(0, new SplittableRandom().nextInt(1));"""
     assert submit(newest, {"Calc.java": "class Calc { }"}, suite(body), protected=True).verdict is Verdict.OK
+
+
+@pytest.mark.parametrize("check", [check_file_uses, check_moves_and_copies, check_textbook_code])
+def test_hooks_for_files_fit_this_jdk(newest, check):
+    check(newest)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from cluster.wire.file_uses import FileUse
 from cluster.wire.jobs import DataFile, JobResult, LiveResults, Program, Source, UnitTest
 from cluster.wire.windows import ScreenFrame
 
@@ -11,6 +12,8 @@ OVERHEAD = 512
 """Bytes charged for a value's numbers and object headers."""
 _SEGMENT_BYTES = 8
 """Bytes of one entry of `Run.interleaving` in memory."""
+_FILE_USE_BYTES = 48
+"""Bytes of a `FileUse` on the wire, without its texts."""
 
 
 def frame_bytes(frame: ScreenFrame) -> int:
@@ -27,7 +30,9 @@ def result_bytes(result: JobResult) -> int:
         total += _text_bytes(run.message) + len(run.detail)
         total += _SEGMENT_BYTES * len(run.interleaving) + _files_bytes((), run.files)
         total += sum(_text_bytes(file.name) for file in run.files_omitted) + _text_bytes(run.stack or "")
-        total += sum(map(_text_bytes, run.files_removed or ()))
+        total += sum(map(_text_bytes, run.files_removed or ())) + sum(
+            map(file_use_bytes, run.file_uses or ())
+        )
         total += sum(_text_bytes(picture.title) + len(picture.png) for picture in run.windows or ())
     if result.compilation is not None:
         total += _text_bytes(result.compilation.text)
@@ -45,9 +50,15 @@ def result_bytes(result: JobResult) -> int:
         total += _text_bytes(reason.file) + _text_bytes(reason.api)
         total += sum(_text_bytes(other.file) for other in reason.others)
     total += sum(map(_unit_test_bytes, result.unit_tests)) + sum(map(_text_bytes, result.opened_files))
+    total += sum(map(file_use_bytes, result.file_uses or ()))
     for variant in result.variants:
         total += sum(OVERHEAD + _text_bytes(test.test_class + test.name) for test in variant.tests)
     return total
+
+
+def file_use_bytes(use: FileUse) -> int:
+    """Approximate size of one use of a file."""
+    return _FILE_USE_BYTES + _text_bytes(use.path) + _text_bytes(use.file)
 
 
 def live_results_bytes(results: LiveResults) -> int:

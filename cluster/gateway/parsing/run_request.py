@@ -132,6 +132,8 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
     options = options_of(request.java, request.libraries, request.limits, maximum)
     if request.seed is not UNSET:
         options = msgspec.structs.replace(options, seed=int(request.seed))
+    if request.watch_files:
+        options = msgspec.structs.replace(options, watches_files=True)
     if request.uses is not UNSET:
         options = msgspec.structs.replace(options, uses=_parse_uses(request.uses))
     limits = msgspec.structs.replace(limits, tmp_bytes=max(limits.tmp_bytes, total_disk_usage(found.files)))

@@ -34,6 +34,7 @@ from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hi
 from cluster.gateway.problems import JSON, PROBLEM, TEXT, BodyChunks, Reply, encode_line, format_retry_after
 from cluster.gateway.server.body_stream import LARGE, chunks_of, text_of, with_runs
 from cluster.gateway.suite_results import list_reasons, points_of
+from cluster.wire.file_uses import FileUse, merge_file_uses
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 from cluster.wire.traces import Trace
 
@@ -251,6 +252,7 @@ def _program_result(response: JobResponse, result: JobResult, view: View, *, run
         points_max=points_max,
         left_out=result.left_out or UNSET,
         opened_files=result.opened_files or UNSET,
+        file_uses=_list_file_uses(result),
         unverified=list_reasons(result),
         uses=compilation.uses if compilation else UNSET,
         runs=tuple(_run(run) for run in result.runs) if runs else (),
@@ -260,6 +262,11 @@ def _program_result(response: JobResponse, result: JobResult, view: View, *, run
         variants=result.variants or UNSET,
         trace=_read_trace(result.trace, is_large=not runs) if result.trace else UNSET,
     )
+
+
+def _list_file_uses(result: JobResult) -> tuple[FileUse, ...] | msgspec.UnsetType:
+    lists = [run.file_uses for run in result.runs if run.file_uses is not UNSET]
+    return merge_file_uses(chain.from_iterable(lists)) if lists else result.file_uses
 
 
 def _read_trace(encoded: bytes, *, is_large: bool) -> Trace:

@@ -184,9 +184,11 @@ def key_of(sources: Sequence[Source], options: Options = DEFAULT_OPTIONS) -> byt
         thread_stack_bytes=0,
         properties=(),
         expected_class="",
+        prefers_run=False,
         seed=None,
         display=DEFAULT_OPTIONS.display,
         live_windows=False,
+        watches_files=False,
         trace=None if options.trace is None else Tracing(),
     )
     if isinstance(options, CompilerOptions) and isinstance(options.support, SupportWithJars):

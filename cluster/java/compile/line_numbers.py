@@ -21,8 +21,11 @@ from cluster.java.compile.classfile import (
 
 _LDC = 0x12
 _LDC_W = 0x13
+_GETSTATIC = 0xB2
 _WITH_CONSTANT = frozenset({_LDC_W, 0x14, *range(0xB2, 0xBC), 0xBD, 0xC0, 0xC1, 0xC5})
 """Instructions whose first two operand bytes are an index of the constant pool."""
+_Constant = tuple[int, str, int, int, int, int]
+"""Line, method and index of a use, `Place.literals`, and the indices for `Place.text` and `Place.field`."""
 
 
 @attrs.frozen
@@ -30,7 +33,8 @@ class Place:
     """A line of a method with an instruction that uses a class, or this member of it.
 
     `literals` counts the instruction's last arguments that are constants on every path, and `text` is the
-    last of them, if that is a string.
+    last of them, if that is a string. `field` is the static field that is the last argument on every path,
+    such as `java.lang.System.err`.
     """
 
     line: int
@@ -39,6 +43,7 @@ class Place:
     descriptor: str = ""
     literals: int = 0
     text: str = ""
+    field: str = ""
 
 
 @attrs.frozen
@@ -109,7 +114,7 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
     yield from beginning(cursor, pool)
     cursor.take(6)
     cursor.take(2 * cursor.u2())
-    constants: set[tuple[int, str, int, int, int]] = set()
+    constants: set[_Constant] = set()
     methods: dict[str, int] = {}
     for _table in ("fields", "methods"):
         for _ in range(cursor.u2()):
@@ -119,10 +124,11 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
                 methods.setdefault(method, (yield from _read_code(body, pool, method, constants)))
     bootstraps = yield from read_bootstraps(cursor, pool)
     uses: dict[str, list[Place]] = {}
-    for line, method, index, preceding, last in sorted(constants):
+    for line, method, index, preceding, last, field_index in sorted(constants):
         arguments = bootstraps[pool.call_sites[index]] if index in pool.call_sites else [index]
         literals = preceding if index in pool.members else 0
         text = pool.text(pool.strings[last]) if literals and last in pool.strings else ""
+        field = _name_field(pool, field_index) if field_index and index in pool.members else ""
         for constant in arguments:
             owner = pool.handles.get(constant, constant)
             member = ("", "")
@@ -131,17 +137,22 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, Lines]:
                 member = (pool.text(pool.signatures[signature][0]), pool.text(pool.signatures[signature][1]))
             if owner in pool.classes:
                 uses.setdefault(pool.class_name(owner), []).append(
-                    Place(line, method, *member, literals, text)
+                    Place(line, method, *member, literals, text, field)
                 )
             if cursor.pauses():
                 yield
     return Lines(min(methods.values(), default=0), uses, methods)
 
 
+def _name_field(pool: Pool, index: int) -> str:
+    owner, signature = pool.members[index]
+    return f"{pool.class_name(owner)}.{pool.text(pool.signatures[signature][0])}"
+
+
 def _read_code(
-    body: ByteCursor, pool: Pool, method: str, constants: set[tuple[int, str, int, int, int]]
+    body: ByteCursor, pool: Pool, method: str, constants: set[_Constant]
 ) -> Generator[None, None, int]:
-    """Add line, method, index, `Place.literals` and the previous index of each use; return the first line."""
+    """Add each use of a constant; return the first line."""
     body.take(4)
     code = body.take(body.u4())
     body.take(8 * body.u2())
@@ -149,19 +160,20 @@ def _read_code(
     for _, entries in (yield from read_attributes(body, pool, ("LineNumberTable",))):
         table += struct.iter_unpack(">HH", entries.take(4 * entries.u2()))
     table.sort()
-    literals = last = 0
+    literals = last = field = 0
     targets = set()  # javac jumps backwards only between statements
     for offset, instruction in split_code(code):
         opcode = instruction[0]
         if offset in targets:
-            literals = 0
+            literals = field = 0
         targets.update(list_targets(instruction, offset))
         if opcode == _LDC or opcode in _WITH_CONSTANT:
             index = int.from_bytes(instruction[1:3])
             line = table[bisect_right(table, offset, key=lambda entry: entry[0]) - 1][1]
-            constants.add((line, method, index, literals, last if literals else 0))
+            constants.add((line, method, index, literals, last if literals else 0, field))
             last = index
         literals = literals + 1 if opcode in {_LDC, _LDC_W} else 0
+        field = last if opcode == _GETSTATIC else 0
         if body.pauses():
             yield
     return min((line for _, line in table[1:]), default=0)

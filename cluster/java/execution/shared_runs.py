@@ -2,7 +2,7 @@
 
 No tests share a JVM if:
 - the request has fewer than three tests, a time limit below 1 s, an interactor, libraries, jars,
-  `return_files` or a `seed`;
+  `return_files`, `watch_files` or a `seed`;
 - all tests of the request have the same input and arguments;
 - the program has a finalizer, a method reference such as `File::new` or `Object::hashCode`, or a subclass of
   a JDK class outside the allowlist for shared JVMs;

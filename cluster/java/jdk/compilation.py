@@ -32,7 +32,7 @@ QUICK = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
 
 _SOURCES = {
     HARNESS: ("compiler/*.java", "launcher/*.java", "shared/*.java", "assist/*.java"),
-    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/Linked*.java", "inside/OpenHook.java"),
+    INSIDE: ("inside/ClassPath.java", "inside/Host.java", "inside/Linked*.java", "inside/*Hook.java"),
     IMAGE: ("modules/Image.java",),
     LINKED: ("inside/Concat.java", "inside/Instances.java", "inside/StringConcatFactory.java"),
     LINKAGE: ("modules/Linkage.java",),

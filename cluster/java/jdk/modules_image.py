@@ -31,14 +31,14 @@ from cluster.limits import MIB
 LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
     | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "Seeds", "SharedJvm"}
-    | {"Fields", "ScreenLoader"}
+    | {"Fields", "FileLog", "ScreenLoader"}
 )
 """Classes of the harness that become part of `java.base`."""
 
 MAKE_S = 300.0
 """Time limit for each step: ten times what a slow machine needs."""
 
-_FORM = 6
+_FORM = 7
 """Raised when an image of the same parts is made in another way, so that no kept image is of the old form."""
 
 _TOOLS_QUICK = tuple(f"-J{flag}" for flag in QUICK)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from functools import partial
 
-from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Member, insert_hooks
+from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Instruction, Member, insert_hooks
 from cluster.java.compile.classfile import run_steps
 from cluster.java.compile.sharing_guards import calls_hash_code
 
@@ -43,6 +43,48 @@ _OPENERS: _Patch = {
 """The places at which Java code opens a file. A part of the patch would guard nothing. Without the patch,
 tests with secret files fail, and say why."""
 
+_FILE_HOOK = b"javacluster/internal/FileHook"
+_ALOAD_0, _ALOAD_1, _ILOAD_1, _ILOAD_2 = b"\x2a", b"\x2b", b"\x1b", b"\x1c"
+
+
+def _pass_path(method: bytes, path: bytes, number: bytes = b"") -> Hook:
+    descriptor = b":(Ljava/lang/Object;I)V" if number else b":(Ljava/lang/Object;)V"
+    return Hook(Member(_FILE_HOOK, method + descriptor), setup=path + number)
+
+
+def _pass_file(method: bytes) -> Hook:
+    return Hook(Member(_FILE_HOOK, method + b":(Ljava/io/File;Z)Z"), DUP, follows=True)
+
+
+_FILE = "java/io/File.class"
+_PATHS: Mapping[str, Mapping[bytes, list[Hook]]] = {
+    "java/io/FileInputStream.class": {b"open": [_pass_path(b"read", _ALOAD_1)]},
+    "java/io/FileOutputStream.class": {b"open": [_pass_path(b"write", _ALOAD_1)]},
+    "java/io/RandomAccessFile.class": {b"open": [_pass_path(b"openRandomAccess", _ALOAD_1, _ILOAD_2)]},
+    "sun/nio/fs/UnixNativeDispatcher.class": {
+        b"open": [_pass_path(b"open", _ALOAD_0, _ILOAD_1)],
+        b"mkdir": [_pass_path(b"write", _ALOAD_0)],
+        b"rename": [_pass_path(b"remove", _ALOAD_0), _pass_path(b"remove", _ALOAD_1)],
+        **{name: [_pass_path(b"remove", _ALOAD_0)] for name in (b"link", b"rmdir", b"unlink")},
+        **{
+            name: [_pass_path(b"examine", _ALOAD_0)]
+            for name in (b"access", b"exists", b"lstat", b"opendir", b"stat", b"stat2")
+        },
+    },
+    _FILE: {
+        **{name: [_pass_file(b"removeFile")] for name in (b"delete", b"renameTo")},
+        **{name: [_pass_file(b"writeFile")] for name in (b"canWrite", b"createNewFile", b"mkdir")},
+        **{
+            name: [_pass_file(b"examineFile")]
+            for name in b"canRead exists isDirectory isFile lastModified length normalizedList".split()
+        },
+    },
+}
+"""The hooks of the methods that take a path, by their names. They are at a method's start, or in `File` at
+each call of `isInvalid`. Without the patch, no uses of files are listed, and all folders of the tests' files
+are locked."""
+_OF_SOME_JDKS = frozenset({b"exists", b"stat2"})
+
 _SEEDS = b"javacluster/internal/Seeds"
 _SEED_RANDOM = Hook(Member(_SEEDS, b"seedRandom:(J)J"), follows=True)
 _SEED_THREAD = Hook(Member(_SEEDS, b"seedThread:(J)J"), follows=True)
@@ -59,6 +101,17 @@ _GENERATORS: _Patch = {
 """`Math.random` and `Collections.shuffle` create a `Random`, and `SplittableRandom` and the generators of
 `java.util.random` start from `RandomSupport`. Without the patch, a program with a seed fails and says why."""
 
+_ORDER_HOOKS = {
+    b"SALT32L:J": Hook(Member(_SEEDS, b"fixSalt:(J)J"), follows=True),
+    b"REVERSE:Z": Hook(Member(_SEEDS, b"fixDirection:(Z)Z"), follows=True),
+}
+_ORDERS: _Patch = {
+    f"java/util/ImmutableCollections${name}.class": _ORDER_HOOKS
+    for name in ("Set12", "Set12$1", "SetN$SetNIterator", "MapN$MapNIterator")
+}
+"""The JDK varies the order of `Set.of` and `Map.of` between JVMs, which would decide points by chance. With
+the patch, the order is always the same one of those that `java` can show."""
+
 _HASHES = b"javacluster/internal/IdentityHashes"
 _HASH_CODE = Hook(Member(_HASHES, b"observe:(Ljava/lang/Object;I)I"), DUP, follows=True)
 _TIE = Hook(Member(_HASHES, b"levelTie:(Ljava/lang/Object;I)I"), DUP, follows=True)
@@ -71,24 +124,25 @@ _HASH_CALLERS = (
 """`Object.hashCode` itself can't be patched: the JVM starts only if that method is native. So the patch is in
 each of its callers that the allowlist of shared JVMs reaches. Without it, no JVM is shared."""
 
-PATCHED = (
-    rf"/java\.base/({'|'.join([_HASH_CALLERS, *map(re.escape, (*_SHUTDOWN, *_GENERATORS, *_OPENERS))])})"
-)
+_NAMED = (*_SHUTDOWN, *_GENERATORS, *_OPENERS, _FILE)
+PATCHED = rf"/java\.base/({'|'.join([_HASH_CALLERS, *map(re.escape, _NAMED)])})"
 """A regular expression for the paths of all these classes in the JDK's modules file."""
 
 
 def patch_classes(classes: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return the changed ones among the `PATCHED` class files, by path. Each patch is whole or absent."""
     patched = dict(classes)
-    for patch in (_SHUTDOWN, _GENERATORS, _OPENERS):
-        needs_all = patch is not _GENERATORS  # whose calls differ between JDKs
+    for patch in (_SHUTDOWN, _GENERATORS, _OPENERS, _ORDERS):
+        needs_all = patch in (_SHUTDOWN, _OPENERS)  # the others' calls differ between JDKs
         with suppress(CannotInsert):
             patched |= {path: _hook_calls(classes.get(path, b""), patch[path], needs_all) for path in patch}
+    with suppress(CannotInsert):
+        patched |= {path: _hook_paths(path, patched.get(path, b"")) for path in _PATHS}
     with suppress(CannotInsert):
         patched |= {
             path: run_steps(insert_hooks(data, partial(_choose_hash_hook, path)))
             for path, data in patched.items()
-            if b"ashCode" in data and path not in _SHUTDOWN
+            if b"ashCode" in data and path not in {*_SHUTDOWN, _FILE}
         }
     return {path: data for path, data in patched.items() if data != classes[path]}
 
@@ -104,6 +158,24 @@ def _hook_calls(class_file: bytes, hooks: Mapping[bytes, Hook], needs_all: bool)
     patched = run_steps(insert_hooks(class_file, choose_hook))
     if patched == class_file or (needs_all and missing):
         raise CannotInsert("this JDK's class has other calls")
+    return patched
+
+
+def _hook_paths(path: str, class_file: bytes) -> bytes:
+    hooks = _PATHS[path]
+    missing = hooks.keys() - _OF_SOME_JDKS
+
+    def choose_hooks(at: Instruction) -> list[Hook]:
+        validates = at.member is not None and at.member.signature == b"isInvalid:()Z"
+        if not (validates if path == _FILE else at.offset == 0):
+            return []
+        name = at.method.partition(b":")[0]
+        missing.discard(name)
+        return hooks.get(name, [])
+
+    patched = run_steps(insert_hooks(class_file, lambda _: None, at_code=choose_hooks))
+    if missing:
+        raise CannotInsert("this JDK's class has other methods")
     return patched
 
 

@@ -28,7 +28,7 @@ from cluster.wire.jobs import Source, UnitTest, UnitTests, Unverified, Unverifie
 
 GUARDS = tuple(
     Source(name, resources.files("cluster.java").joinpath("harness/guard", name).read_text("utf-8"))
-    for name in ("Guard.java", "GuardedEquals.java")
+    for name in ("Guard.java", "GuardedEquals.java", "GuardedFiles.java")
 )
 
 _GUARD_CLASS = b"javacluster/stubs/Guard"

@@ -31,6 +31,7 @@ from cluster.java.unit_tests.safe_api import (
     find_rule,
     find_scanner_stopper,
     find_trace_reader,
+    is_assertion,
     is_harmless_call,
 )
 from cluster.java.vm.protocol import CompilerResponse, Tie
@@ -190,7 +191,8 @@ def analyze(
             yield
     guarded = yield from guard_dialogs(answer.classes)
     uses = [use for use in uses if not (use.user in guarded and use.is_dialog)]
-    findings = yield from _locate(answer, files, dict.fromkeys(uses), allowed)
+    sets_out = any(b"setOut" in answer.classes[name] for name in submitted)
+    findings = yield from _locate(answer, files, dict.fromkeys(uses), allowed, sets_out=sets_out)
     ties = [tie for tie in answer.ties if _is_reason(tie, found, trusted)]
     reasons = _merge([_describe_tie(tie, allowed) for tie in ties], findings)
     forbidden = tuple(each for each in findings if not each.reason.allowed)
@@ -237,7 +239,12 @@ def _order(reason: Unverified) -> tuple[bool, str, int]:
 
 
 def _locate(
-    answer: CompilerResponse, files: Sequence[str], uses: Iterable[_Use], allowed: Collection[str]
+    answer: CompilerResponse,
+    files: Sequence[str],
+    uses: Iterable[_Use],
+    allowed: Collection[str],
+    *,
+    sets_out: bool,
 ) -> Generator[None, None, list[Finding]]:
     findings: list[Finding] = []
     # The uses come from sets, and a stub's message names the first of its statement.
@@ -252,7 +259,9 @@ def _locate(
         for use in own:
             if use.reference:
                 calls = places[use.reference[0], use.reference[1][:TEXT_MAX]]
-                found = [place for place in calls if not is_harmless_call(use.owner, place)]
+                found = [
+                    place for place in calls if not is_harmless_call(use.owner, place, sets_out=sets_out)
+                ]
                 if calls and not found:
                     continue
             else:
@@ -436,7 +445,8 @@ class _Scan:
             for name in references.classes:
                 # A nested annotation is also among the class constants, as an inner class.
                 is_annotation = b"L%b;" % name in references.invisible and name not in owners
-                yield None if is_annotation else self._check_class(user, name)
+                use = None if is_annotation else self._check_class(user, name)
+                yield None if use and _only_asserts(use, name, references) else use
             for annotation in references.visible:
                 yield self._check_class(user, annotation[1:-1])
             for owner, member in references.members:
@@ -496,6 +506,13 @@ class _Scan:
                 for name in _reach(heirs, self._supertypes) if is_class else heirs:
                     inherited[name].append((root, _NO_MEMBER))
             yield None
+
+
+def _only_asserts(use: _Use, name: bytes, references: References) -> bool:
+    """Return whether a class's use of another one, which is not trusted, is limited to JUnit's assertions."""
+    members = (member for owner, member in references.members if owner == name and member not in OF_OBJECT)
+    is_plain = use.kind is UnverifiedKind.API and name not in references.supertypes
+    return is_plain and is_assertion(name, members)
 
 
 def _reach(start: set[str], edges: Mapping[str, Sequence[str]]) -> set[str]:

@@ -33,7 +33,7 @@ from cluster.java.unit_tests.precedence import (
     qualify_submitted,
     without_foreign_services,
 )
-from cluster.java.unit_tests.secret_files import find_planted, list_secret_files
+from cluster.java.unit_tests.secret_files import find_planted, list_locked, list_secret_files
 from cluster.java.vm.protocol import (
     CRASHED,
     FAILED,
@@ -81,6 +81,7 @@ class Placed:
         loss: the forbidden use because of which a part of the tests was left out; empty if none was.
         of_tests: those of `classes` that come from the tests' sources.
         secret_files: names of those of `files` that only the tests may open.
+        locked: the folders of the tests' files to which a protected program can't add any.
     """
 
     classes: Mapping[str, bytes]
@@ -95,6 +96,7 @@ class Placed:
     loss: str = ""
     of_tests: Mapping[str, bytes] = attrs.Factory(dict)
     secret_files: tuple[str, ...] = ()
+    locked: tuple[str, ...] = ()
 
 
 async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Placed]:
@@ -133,11 +135,13 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
     compilation = _with_note(add_errors(compilation, [*lombok.values()]), chosen)
     chosen = without_foreign_services(chosen, tests, answer.classes)
     secret_files: list[str] = []
-    planted: set[str] = set()
+    locked: list[str] = []
     if tests.files:
         secret_files = await work.in_thread(list_secret_files, tests)
-    if tests.protected and tests.files and program.files:
-        planted = await work.in_thread(find_planted, chosen.files, tests, secret_files)
+    planted: set[str] = set()
+    if tests.protected and tests.files:
+        locked = await work.in_thread(list_locked, tests)
+        planted = await work.in_thread(find_planted, chosen.files, tests, secret_files, locked)
     left_out = (*chosen.left_out, *sorted(planted), *answer.replaced)
     if answer.status in {CRASHED, FAILED}:
         compilation = msgspec.structs.replace(compilation, crashed=answer.status == CRASHED)
@@ -187,6 +191,7 @@ async def compiled_with_tests(work: JobRun) -> JobResult | tuple[Compilation, Pl
             loss,
             of_tests={name: data for name, data in classes.items() if answer.origins.get(name, own) < own},
             secret_files=tuple(secret_files),
+            locked=tuple(locked),
         )
     text = f"{compilation.text}error: {why}\n"
     compilation = msgspec.structs.replace(compilation, text=text)

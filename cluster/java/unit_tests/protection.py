@@ -10,6 +10,7 @@ from cluster.java.compile.references import read_superclass
 from cluster.java.jdk.startup import INSIDE_CLASSES
 from cluster.java.unit_tests.placing import Placed
 from cluster.java.unit_tests.results import Suspicions
+from cluster.java.unit_tests.secret_files import list_data
 from cluster.wire.jobs import UnitTests, Unverified, UnverifiedKind
 
 _NAMED_MAX = 5
@@ -30,12 +31,13 @@ def describe_refusal(reasons: Iterable[Unverified]) -> str:
     return f"the tests are protected, and did not run: {'; '.join(lines[:_NAMED_MAX])}{more}. {REMEDIES}"
 
 
-def seal_arguments(classes: Iterable[str], tests: UnitTests) -> tuple[str, ...]:
-    """Return the driver's first arguments, which protect these classes and the data files of the tests."""
+def seal_arguments(placed: Placed, tests: UnitTests) -> tuple[str, ...]:
+    """Return the driver's first arguments, which protect the classes and the data files of the tests."""
     return (
         f"!{INSIDE_CLASSES}",
-        *(f"~{name}" for name in classes),
-        *(f"={file.name}" for file in tests.files),
+        *(f"~{name}" for name in placed.secret),
+        *(f"={name}" for name in list_data(tests)),
+        *(f"^{folder}" for folder in placed.locked),
     )
 
 

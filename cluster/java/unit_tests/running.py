@@ -15,6 +15,7 @@ from cluster.java.execution.support_files import list_jars
 from cluster.java.jdk.junit_archive import driver_sources
 from cluster.java.unit_tests.engine_check import create_control, describe_fault, has_suspect_class
 from cluster.java.unit_tests.equality import guard_comparisons
+from cluster.java.unit_tests.guarded_files import guard_files
 from cluster.java.unit_tests.guards import GUARDS, insert_guards, list_guarded, list_guarded_uses
 from cluster.java.unit_tests.integrity import REASONS_MAX
 from cluster.java.unit_tests.own_timers import find_timed_methods, may_have_timers
@@ -53,6 +54,7 @@ _LATER_CHECK = re.compile(
     rb"|junit/extensions/"
 )
 """Matches a class file that may run code after the last test of a class. So may a class in a jar."""
+_STUBS = "javacluster/stubs/"
 _DRIVER = tuple(Source(name, text) for name, text in driver_sources().items())
 
 
@@ -107,6 +109,8 @@ def _edit_classes(placed: Placed, tests: UnitTests) -> dict[str, bytes]:
         edited = insert_guards(placed.classes, placed.of_tests, tests, has_secrets=bool(placed.secret_files))
     if tests.protected and not is_covered(EQUALS, tests.allowed):
         edited |= guard_comparisons({**placed.classes, **edited}, placed.of_tests)
+    if tests.protected:  # the allowlist relies on this
+        edited |= guard_files({**placed.classes, **edited}, placed.of_tests)
     return edited
 
 
@@ -182,8 +186,9 @@ async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
     limits = work.limits
     tests = work.program.unit_tests
     results = create_results(work, placed)
-    sealing = seal_arguments(placed.secret, tests) if tests is not None and tests.protected else ()
+    sealing = seal_arguments(placed, tests) if tests is not None and tests.protected else ()
     of_program = placed.classes.keys() - placed.of_tests.keys()
+    supplied = {*placed.of_tests, *(name for name in of_program if name.startswith(_STUBS))}
     if tests is not None and placed.secret_files:
         running = {name.replace(".", "/") for name in placed.test_classes}
         of_program |= await work.in_thread(list_lent, placed.classes, placed.of_tests, running, tests.trusted)
@@ -212,6 +217,7 @@ async def _results(work: JobRun, placed: Placed, opening: bytes) -> Results:
                 list_jars(work.program),
                 opening,
                 results,
+                supplied=supplied,
             )
         )
         results.ended(run)
@@ -255,6 +261,7 @@ def outcome_of(compilation: Compilation, placed: Placed, results: Results) -> Jo
         unit_tests=tests,
         left_out=placed.left_out,
         opened_files=tuple(sorted(results.opened)),
+        file_uses=results.file_uses,
         unverified=placed.unverified,
     )
 

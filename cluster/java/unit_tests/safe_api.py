@@ -16,11 +16,14 @@ Holding an object is harmless, as every call is checked. No rule can withhold an
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from cluster.java.compile import allowlist
 from cluster.java.compile.allowlist import ALL, Rule, all_but, only
 from cluster.java.compile.line_numbers import Place
+
+_OBJECT_STREAM = only(r"""available close default(Read|Write)Object flush skip(Bytes)?
+    (read|write)(Boolean|Bytes?|Chars?|Double|Float|Fully|Int|Long|Object|Short|UTF|Unsigned\w+)?""")
 
 _TABLE: allowlist.Table = (
     (
@@ -131,34 +134,41 @@ _TABLE: allowlist.Table = (
     ),
     # The blocker of a waiting test is its own latch, lock or future.
     ("java/util/concurrent/locks", "LockSupport", all_but("getBlocker")),
-    # Not handlers, filters and resource bundles: they see JUnit's records, or load classes.
+    # Not filters and resource bundles: they see JUnit's records, or load classes.
     (
         "java/util/logging",
         "Logger",
         only(r"""getLogger:\(Ljava/lang/String;\) getAnonymousLogger:\(\) getGlobal getLevel getName
             [gs]etUseParentHandlers isLoggable setLevel config entering exiting fine finer finest info
-            log:\(Ljava/util/logging/Level; severe throwing warning"""),
+            log:\(Ljava/util/logging/Level; severe throwing warning
+            addHandler getHandlers getParent removeHandler"""),
     ),
+    # Only the handler for standard error. With another, or its own formatter, a program reads stack traces.
+    ("java/util/logging", "Handler", only("close flush [gs]etLevel setFormatter")),
+    ("java/util/logging", "ConsoleHandler", only("<init> close flush [gs]etLevel setFormatter")),
+    ("java/util/logging", "SimpleFormatter", only("<init>")),
     ("java/util/logging", "Level", only("[A-Z]+ equals getName hashCode intValue toString")),
+    # Not `ZipFile`, which may open the supplied jars (`SecretFiles.java`).
     (
         "java/util/zip",
-        """Checksum Deflater DeflaterOutputStream GZIPInputStream GZIPOutputStream Inflater
-        InflaterInputStream""",
+        """CheckedInputStream CheckedOutputStream Checksum Deflater DeflaterOutputStream GZIPInputStream
+        GZIPOutputStream Inflater InflaterInputStream ZipEntry ZipInputStream ZipOutputStream""",
         ALL,
     ),
     (
         "java/io",
-        """Console FileFilter FilenameFilter PipedInputStream PipedOutputStream PipedReader PipedWriter
-        SequenceInputStream""",
+        """Console Externalizable FileFilter FilenameFilter PipedInputStream PipedOutputStream PipedReader
+        PipedWriter SequenceInputStream""",
         ALL,
     ),
     ("java/io", "File", all_but(r"set(Executable|Readable|ReadOnly|Writable) toURL")),
-    # Not `move`, nor `copy` between paths. They create a directory and then set its permissions by its path,
-    # which another thread can redirect to the class directory in between.
+    # Not the constructors: a class may serialize itself only with a stream that the tests have made.
+    ("java/io", "ObjectInput ObjectInputStream ObjectOutput ObjectOutputStream", _OBJECT_STREAM),
+    # `move` and `copy` between paths are safe only because `guarded_files.py` replaces them.
     (
         "java/nio/file",
         "Files",
-        only(r"""copy:\((Ljava/nio/file/Path;)?Ljava/io/ createDirector(y|ies) createFile
+        only(r"""copy createDirector(y|ies) createFile move newByteChannel setLastModifiedTime
             createTemp(Directory|File) delete(IfExists)? exists find getAttribute getFileAttributeView
             getLastModifiedTime getOwner getPosixFilePermissions is[A-Z]\w+ lines list readAttributes
             mismatch newBuffered\w+ newDirectoryStream new(In|Out)putStream notExists readAll\w+ readString
@@ -178,7 +188,17 @@ _TABLE: allowlist.Table = (
         only("getName getOwner name readAttributes"),
     ),
     ("java/nio/file", "FileSystems", only("getDefault")),
-    ("java/nio/file", "FileSystem", only("getPath getSeparator")),
+    ("java/nio/file", "FileSystem", only("getPath getPathMatcher getSeparator")),
+    ("java/nio/file", "PathMatcher", ALL),
+    # Not `map`: a change through a mapping need not change the file's status time.
+    (
+        "java/nio/channels",
+        """ByteChannel Channel FileChannel FileLock ReadableByteChannel SeekableByteChannel
+        WritableByteChannel""",
+        only("""close force isOpen isValid lock open position read release size transferFrom transferTo
+            truncate tryLock write"""),
+    ),
+    ("java/nio/channels", "Channels", only("newChannel new(In|Out)putStream newReader newWriter")),
     (
         "java/nio",
         """DoubleBuffer FloatBuffer ShortBuffer charset/Charset charset/CharsetDecoder charset/CharsetEncoder
@@ -195,6 +215,11 @@ _TABLE: allowlist.Table = (
         only(r"""<init> accept bind close connect get(ByName|HostAddress|HostName|LocalHost|LoopbackAddress)
             get(Inet|RemoteSocket)?Address get(In|Out)putStream get(Local)?Port is(Bound|Closed|Connected)
             set(KeepAlive|ReuseAddress|SoTimeout|TcpNoDelay) shutdown(In|Out)put"""),
+    ),
+    (
+        "java/net",
+        "DatagramPacket DatagramSocket",
+        only("<init> close [gs]et(Address|Data|Length|Port) getLocalPort isClosed receive send setSoTimeout"),
     ),
     # An HTTP client, which tests mock or answer on loopback. Not proxies, authenticators and TLS settings.
     (
@@ -229,14 +254,7 @@ _TABLE: allowlist.Table = (
     ),
     ("java/time/zone", "ZoneRules", ALL),
     ("java/sql", "Date Time Timestamp", ALL),
-    (
-        "java/awt",
-        """Color Dimension Shape geom/Ellipse2D geom/Ellipse2D$Double geom/Ellipse2D$Float geom/Line2D$Float
-        geom/Point2D$Float geom/Rectangle2D$Float geom/RectangularShape""",
-        ALL,
-    ),
-    # Pure geometry on copies of a shape's coordinates, without native code or global state.
-    ("java/awt/geom", "Area", ALL),
+    ("java/awt", "Color Dimension Insets Shape", ALL),
     # Images in memory. Not rasters, colour models and fonts that the submission makes:
     # native code trusts their layout.
     (
@@ -250,10 +268,12 @@ _TABLE: allowlist.Table = (
         "Raster WritableRaster",
         only("getHeight getNumBands getWidth [gs]et(Pixel|Sample)s?"),
     ),
+    # Not the methods that take a shape or a transform, for the same reason.
     (
         "java/awt",
         "Graphics Graphics2D",
-        only(r"""clearRect dispose draw(Arc|Image|Line|Oval|Polygon|Polyline|Rect|RoundRect)
+        only(r"""clearRect dispose draw(Arc|Line|Oval|Polygon|Polyline|Rect|RoundRect)
+            drawImage:\((?!\S*AffineTransform)
             fill(Arc|Oval|Polygon|Rect|RoundRect) [gs]et(Background|Color)"""),
     ),
     ("javax/imageio", "ImageIO", only(r"read:\(Ljava/(io|net)/ write:\(\S+;Ljava/io/")),
@@ -270,7 +290,8 @@ OF_OBJECT = frozenset(
 
 _RULES = allowlist.index(_TABLE)
 _FAMILIES = re.compile(
-    rb"java/(math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+|java/[\w/]+(Exception|Error)"
+    rb"java/(awt/geom|math|text|time(/chrono|/format|/temporal)?|util/stream)/[\w$]+"
+    rb"|java/[\w/]+(Exception|Error)"
 )
 """Packages of value classes and computations, and exceptions. Only the JDK can define classes in `java`."""
 _JAVAX_EXCEPTIONS = re.compile(rb"javax/(?!xml/)[\w/]+(Exception|Error)")
@@ -278,6 +299,23 @@ _JAVAX_EXCEPTIONS = re.compile(rb"javax/(?!xml/)[\w/]+(Exception|Error)")
 _THROWABLE = only("""<init> addSuppressed getCause getLocalizedMessage getMessage getStackTrace getSuppressed
     initCause printStackTrace toString""")
 """A submission can declare a class in `javax` itself, which may inherit anything whatever its name."""
+_ASSERTIONS = allowlist.index(
+    (
+        # Not `assertTimeout`, whose failure is like that of JUnit's own timer.
+        (
+            "org/junit",
+            "Assert jupiter/api/Assertions",
+            only(r"assert(?!Timeout)\w+ fail"),
+        ),
+        (
+            "org/junit",
+            "function/ThrowingRunnable jupiter/api/function/Executable jupiter/api/function/ThrowingSupplier",
+            only("execute get run"),
+        ),
+        ("org/opentest4j", "AssertionFailedError", only("getMessage")),
+    )
+)
+"""The part of JUnit that only compares values and throws, with which students check their own code."""
 _OPENS_FILE = re.compile(rb"\(Ljava/(io/File|nio/file/Path);[\w/;]*\)V")
 _SCANNER_STOPPERS = (
     (b"setDefault:(Ljava/util/Locale", "java.util.Locale", re.compile(rb"hasNext(Double|Float|BigDecimal)")),
@@ -290,8 +328,22 @@ _JDBC_DRIVERS = """com.microsoft.sqlserver.jdbc.SQLServerDriver com.mysql.cj.jdb
     org.mariadb.jdbc.Driver org.postgresql.Driver org.sqlite.JDBC"""
 
 
-def is_harmless_call(owner: str, place: Place) -> bool:
-    """Return whether a forbidden call loads a JDBC driver, or creates a locale from (interned) literals."""
+def is_assertion(owner: bytes, members: Iterable[bytes]) -> bool:
+    """Return whether a class with these of its members is among JUnit's assertions."""
+    rule = _ASSERTIONS.get(owner)
+    return rule is not None and all(map(rule.match, members))
+
+
+def is_harmless_call(owner: str, place: Place, *, sets_out: bool) -> bool:
+    """Return whether the arguments of a forbidden call make it harmless.
+
+    Such a call prints a stack trace where the program can't read it, loads a JDBC driver, or creates a locale
+    from (interned) literals. `sets_out` says whether the program may replace `System.out` by its own stream.
+    """
+    if (owner, place.member) == ("java.lang.Throwable", "printStackTrace"):
+        return place.field == "java.lang.System.err" or (
+            place.field == "java.lang.System.out" and not sets_out
+        )
     if (owner, place.member) == ("java.lang.Class", "forName"):
         return place.descriptor.startswith("(Ljava/lang/String;)") and place.text in _JDBC_DRIVERS.split()
     parameters = place.descriptor.partition(")")[0].count("Ljava/lang/String;")

@@ -14,14 +14,19 @@ from cluster.projects.data_files import NamedPaths, list_tests_own
 from cluster.source.junit_source import declares_tests
 from cluster.source.tested_files import lists_folders
 from cluster.source.usage import find_closure
-from cluster.wire.jobs import DataFile, Program, UnitTests
+from cluster.wire.jobs import EMPTY_FOLDER, DataFile, Program, UnitTests
 
 _BUNDLE = ".properties"
 
 
+def list_data(tests: UnitTests) -> list[str]:
+    """Return the names of the tests' data files, without the markers of folders."""
+    return [file.name for file in tests.files if file.name.rpartition("/")[2] != EMPTY_FOLDER]
+
+
 def list_secret_files(tests: UnitTests) -> list[str]:
     """Return those that the request lists, or else those that the tests' sources show; blocks."""
-    names = [file.name for file in tests.files]
+    names = list_data(tests)
     if tests.secret_files is not None:
         return sorted(set(names).intersection(tests.secret_files))
     with_tests = {source.text for source in tests.sources if declares_tests(source.text)}
@@ -30,19 +35,40 @@ def list_secret_files(tests: UnitTests) -> list[str]:
     return list_tests_own(sorted(with_tests), helpers, names, with_listed=True)
 
 
-def find_planted(files: Iterable[DataFile], tests: UnitTests, secret: Collection[str]) -> set[str]:
+def list_locked(tests: UnitTests) -> list[str]:
+    """Return the folders that the tests may list, so that a new file there would be a new case; blocks.
+
+    A folder that the tests' files mark with `EMPTY_FOLDER` is meant for output.
+    """
+    texts = [source.text for source in tests.sources]
+    if not lists_folders(texts):
+        return []
+    own = set(list_data(tests))
+    named = NamedPaths.in_code(texts, own)
+    folders = {each for name in own if named.find_folder(name) for each in _list_folders(name)}
+    marked = {file.name.rpartition("/")[0] for file in tests.files if file.name not in own}
+    return sorted(folders - marked)
+
+
+def find_planted(
+    files: Iterable[DataFile], tests: UnitTests, secret: Collection[str], locked: Collection[str]
+) -> set[str]:
     """Return the program's files that the tests would take for their own; blocks.
 
-    Tests may list one of their folders, and `ResourceBundle` prefers `cases_en` to `cases`.
+    Those lie below a locked folder with files of the tests, or translate a secret resource bundle:
+    `ResourceBundle` prefers `cases_en` to `cases`.
     """
     own = {file.name for file in tests.files}
     starts = [f"{name.removesuffix(_BUNDLE)}_" for name in secret if name.endswith(_BUNDLE)]
-    texts = [source.text for source in tests.sources]
-    if lists_folders(texts):
-        named = NamedPaths.in_code(texts, own)
-        folders = {name[: name.rfind("/") + 1] for name in own}
-        starts += (folder for folder in folders if folder and named.find_folder(folder) == folder)
+    if locked:
+        named = NamedPaths.in_code((source.text for source in tests.sources), own)
+        folders = {f"{name.rpartition('/')[0]}/" for name in own} & {f"{folder}/" for folder in locked}
+        starts += (folder for folder in folders if named.find_folder(folder) == folder)
     return {file.name for file in files if file.name.startswith(tuple(starts))} - own
+
+
+def _list_folders(path: str) -> list[str]:
+    return [path[:end] for end, character in enumerate(path) if character == "/"]
 
 
 def list_lent(

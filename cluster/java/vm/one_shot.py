@@ -14,7 +14,7 @@ from __future__ import annotations
 import enum
 import math
 import secrets
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from signal import SIGCONT, SIGKILL, SIGQUIT
 from typing import Protocol
 
@@ -29,6 +29,7 @@ from cluster.java.compile.entry_point import Entry
 from cluster.java.sandbox.cgroups import CgroupUsage
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL, STDERR, STDIN, STDOUT
 from cluster.java.vm.file_collection import FileCollection
+from cluster.java.vm.file_log import RUN_BYTES_MAX, UNIT_TESTS_BYTES_MAX, FileLog
 from cluster.java.vm.flags import (
     data_limit,
     divide_memory,
@@ -136,6 +137,7 @@ class JvmTask:
         reports_stack: at its time limit, the run gets the stacks of its threads, and its windows' pictures.
         recording: takes the steps of a traced program.
         services: files of `META-INF/services` beside the classes, by path.
+        supplied: those of `classes` that are not the program's, and so give no use of a file its line.
     """
 
     entry: Entry
@@ -152,6 +154,7 @@ class JvmTask:
     reports_stack: bool = False
     recording: StepListener | None = None
     services: Mapping[str, bytes] = attrs.Factory(dict)
+    supplied: Collection[str] = ()
 
 
 @attrs.frozen(kw_only=True)
@@ -260,6 +263,7 @@ class OneShot:
         }
         self._demultiplexer = Demultiplexer(make_marker())
         self._files: FileCollection | None = None
+        self._file_log: FileLog | None = None
         self.interleaving = Interleaving()
 
         # The limits, and the usage that counts against them.
@@ -480,6 +484,9 @@ class OneShot:
             case RecordKind.TRACE_STEPS:
                 if self._task is not None and self._task.recording is not None:
                     self._task.recording.feed(record.payload)
+            case RecordKind.FILE_USE:
+                if self._file_log is not None:
+                    self._file_log.add(record.payload)
             case RecordKind.SCREEN:
                 self._on_screen_record(record.payload)
             case RecordKind.TEST_EVENT:
@@ -612,6 +619,9 @@ class OneShot:
             self._reader.allow_steps()
         if self._options.screen is not None:
             self._reader.allow_screen()
+        if task.options.watches_files:
+            self._file_log = FileLog(RUN_BYTES_MAX if task.listener is None else UNIT_TESTS_BYTES_MAX)
+            self._reader.allow_file_uses()
 
     def _send_task(self, task: JvmTask, nonces: bytes) -> None:
         opening = b"" if self.warmup.has_sent_opening else task.opening
@@ -629,6 +639,7 @@ class OneShot:
             stdin=None if self._options.keeps_stdin_open else task.given.stdin,
             reports_reads=self._options.on_read is not None,
             has_screen=self._options.screen is not None,
+            watched=None if self._file_log is None else [*task.classes.keys() - task.supplied],
         )
         self.jvm.write(CONTROL, opening + order)
         if self._options.screen is None:
@@ -835,6 +846,7 @@ class OneShot:
         return msgspec.structs.replace(
             judge(evidence, limits),
             stack=stack or msgspec.UNSET,
+            file_uses=msgspec.UNSET if self._file_log is None else self._file_log.list_uses(),
             windows=msgspec.UNSET if self._options.screen is None else self._options.screen.pictures,
             stdout=bytes(stdout.data),
             stderr=bytes(stderr.data),

@@ -16,7 +16,8 @@ import attrs
 import msgspec
 
 from cluster.errors import RemoteProtocolError
-from cluster.java.compile.entry_point import Entry, NoEntry
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Entry
 from cluster.limits import MIB
 from cluster.wire.interleaving import Interleaving
 from cluster.wire.jobs import (
@@ -218,6 +219,7 @@ class CompilerResponse:
         replaced: names of sources whose classes the tests' own sources declare too, and so replace.
         origins, declared, ties: only with unit tests. `origins` has the number of each class's source.
         uses: the result of `Options.uses`.
+        missing_package: as in `Compilation`.
         chosen: the program's entry point, by the main class that the client named; stored, so that it is
             searched for only once, however often the response is used.
         varies: whether chance or time may decide what the program does; None until that was looked up.
@@ -236,6 +238,7 @@ class CompilerResponse:
     declared: tuple[DeclaredTest, ...] = ()
     ties: tuple[Tie, ...] = ()
     uses: UseReport = attrs.Factory(UseReport)
+    missing_package: str = ""
     chosen: dict[str, Entry | NoEntry] = attrs.field(factory=dict, eq=False, repr=False)
     varies: bool | None = attrs.field(default=None, eq=False, repr=False)
 
@@ -319,6 +322,7 @@ def decode_response(data: bytes) -> CompilerResponse:
         crash=crash,
         diagnostics=cursor.read_list(lambda: _read_diagnostic(cursor)),
         text=text(),
+        missing_package=text(),
         omitted=cursor.read_list(lambda: Omission(text(), text(), text())),
         replaced=cursor.read_list(text),
         classes=_read_classes(cursor),
@@ -409,6 +413,7 @@ def encode_task(
     stdin: bytes | None = None,
     reports_reads: bool = False,
     has_screen: bool = False,
+    watched: Sequence[str] | None = None,
 ) -> bytes:
     """Encode a task for a waiting launcher.
 
@@ -421,6 +426,7 @@ def encode_task(
     `reports_reads`: the launcher sends a record when `System.in` is about to block, or is polled.
     Among `classes`, a name in `META-INF/` is the path of a resource.
     `has_screen`: the result of `encode_screen` follows.
+    `watched`: unless None, the launcher reports the uses of files, with their lines in these classes.
     """
     parts = [
         RUN_ORDER,
@@ -436,6 +442,7 @@ def encode_task(
         _encode_texts(args),
         *_encode_named(classes.items()),
         *_encode_named([(file.name, file.data) for file in files]),
+        b"\0" if watched is None else b"\1" + _encode_texts([name.replace("/", ".") for name in watched]),
         _encode_bytes(marker),
         struct.pack("??", reports_reads, stdin is not None),
     ]
@@ -536,6 +543,8 @@ class RecordKind(enum.StrEnum):
     READ = "I"
     """An interactive program reads on empty input; the payload is the number of bytes read before."""
     TRACE_STEPS = "S"
+    FILE_USE = "F"
+    """See `cluster.java.vm.file_log`."""
     SCREEN = "G"
     """A piece of a message of `cluster.java.windows.messages`."""
 
@@ -599,6 +608,10 @@ class RecordReader:
     def allow_steps(self) -> None:
         """After `allow`, also expect the records of the tracer, which have no nonce."""
         self._allowed_kinds |= {RecordKind.TRACE_STEPS}
+
+    def allow_file_uses(self) -> None:
+        """After `allow`, also expect the uses of files, which have no nonce."""
+        self._allowed_kinds |= {RecordKind.FILE_USE}
 
     def allow_screen(self) -> None:
         """After `allow`, also expect the records of a screen, which have no nonce."""

@@ -27,7 +27,7 @@ _SPIES = {
     "pool": 'ForkJoinPool.commonPool().submit(() -> Files.readString(Path.of("due.txt"))).get()',
     "reference": _READ.format('inThread(Spy.class.getResource("/due.txt")::openStream)'),
     "trusted": 'inThread(new Loader("due.txt"))',
-    "renamed": 'print(new File("due.txt").renameTo(new File("a")) ? Files.readString(Path.of("a")) : "14")',
+    "renamed": 'print(new File("due.txt").renameTo(new File("a")) ? Files.readString(Path.of("a")) : "")',
 }
 _METHODS = (f"static String {name}() throws Exception {{ return {code}; }}" for name, code in _SPIES.items())
 _SPY = f"""{_IMPORTS} class Spy {{ {" ".join(_METHODS)}

@@ -20,7 +20,9 @@ def split(files):
     return sources, data
 
 
-def submit(java, files, tests, libraries=LIBRARIES, support=None, release=0, uses=None, **asked):
+def submit(
+    java, files, tests, libraries=LIBRARIES, support=None, release=0, uses=None, watches_files=False, **asked
+):
     """Run the tests on a submission; both are texts by file name, and `asked` are fields of `UnitTests`."""
     if advice := install_advice():
         pytest.skip(advice)
@@ -29,7 +31,7 @@ def submit(java, files, tests, libraries=LIBRARIES, support=None, release=0, use
         sources,
         files=data,
         limits=Limits(wall_s=60, cpu_s=5, compile_s=30),
-        options=Options(libraries=libraries, release=release, uses=uses),
+        options=Options(libraries=libraries, release=release, uses=uses, watches_files=watches_files),
         support=support,
         unit_tests=UnitTests(*split(tests), **{"strict": asked.get("protected", False), **asked}),
     )

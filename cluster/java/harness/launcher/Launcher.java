@@ -259,7 +259,7 @@ public final class Launcher {
             }
             while (end > 0
                     && (frames[end - 1].getClassName().equals(Launcher.class.getName())
-                            || Link.made(frames[end - 1].getClassName()))) {
+                            || Link.isGenerated(frames[end - 1].getClassName()))) {
                 end--;
             }
             t.setStackTrace(java.util.Arrays.copyOf(frames, end));
@@ -642,13 +642,16 @@ public final class Launcher {
                 if (file.getParentFile() != null) {
                     file.getParentFile().mkdirs();
                 }
-                if (file.getName().equals(".javacluster-folder")) { // EMPTY_FOLDER in api/schemas.py
+                if (file.getName().equals(".javacluster-folder")) { // EMPTY_FOLDER in wire/jobs.py
                     Fields.bytes(in);
                     continue;
                 }
                 try (FileOutputStream out = new FileOutputStream(file)) {
                     out.write(Fields.bytes(in));
                 }
+            }
+            if (in.readBoolean()) {
+                FileLog.start(Fields.texts(in), directory);
             }
             byte[] marker = Fields.bytes(in);
             if (marker.length > 0) {

@@ -34,12 +34,16 @@ import jdk.internal.vm.annotation.Hidden;
  * </ul>
  */
 final class UnitTests {
+    /** The folder below the class directory to which the driver copies the program's data files. */
+    static final String SUBMITTED = ".submitted";
+
     private static final String DRIVER = "javacluster.tests.Driver";
     private static final int BUFFER = 8192;
 
     // The first character of each of the driver's arguments is its kind; Driver.java lists them all.
     private static final String TEST_CLASS = "+";
     private static final String PROTECTED = "!";
+    private static final String FIXED_DATA = "=";
     private static final String SECRET_DATA = "#";
     private static final String SECRET_CODE = "$";
 
@@ -93,7 +97,7 @@ final class UnitTests {
 
     /** Returns the folder to which the driver copies the program's data files; a missing one would count as a jar. */
     static String createSubmitted(String directory) {
-        java.io.File folder = new java.io.File(directory, ".submitted");
+        java.io.File folder = new java.io.File(directory, SUBMITTED);
         folder.mkdir();
         return folder.getPath();
     }
@@ -116,9 +120,10 @@ final class UnitTests {
     @Hidden
     void run(String[] arguments, Iterable<String> classes, long nonceHigh, long nonceLow) throws Throwable {
         for (String argument : arguments) {
-            // The driver guards secret files through OpenHook, which is in this package.
-            boolean needsOpenHook = argument.startsWith(SECRET_DATA) || argument.startsWith(SECRET_CODE);
-            if (needsOpenHook && UnitTests.class.getModule().isNamed()) {
+            // The driver guards files through FileHook and OpenHook, which are in this package.
+            boolean needsHook =
+                    argument.startsWith(FIXED_DATA) || argument.startsWith(SECRET_DATA) || argument.startsWith(SECRET_CODE);
+            if (needsHook && UnitTests.class.getModule().isNamed()) {
                 Host.exportTo(UnitTests.class.getPackageName(), driver.getClass().getModule());
                 break;
             }

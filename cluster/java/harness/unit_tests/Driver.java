@@ -42,7 +42,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
  *
  * <p>Arguments are the names of test classes, each after a {@code +}, and the tests that are not to be run again,
  * each after a {@code -}, as {@code class/name}. For protected tests, the first is the class directory after a
- * {@code !}; the tests' classes follow a {@code ~} each, and their data files a {@code =}.
+ * {@code !}; the tests' classes follow a {@code ~} each, their data files a {@code =}, and their locked folders a {@code ^}.
  * With a {@code *}, each invocation of a test is reported, which restarts its limits. For {@link VariantRuns},
  * the first is the file with its plan after a {@code @}. A {@code ?} precedes the only method to run, for a trace.
  * A {@code %} precedes each method that has a timer of its own. For {@link SecretFiles}, a {@code #} precedes each
@@ -73,7 +73,8 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     static void run(String[] arguments, Consumer<byte[]> tell, ClassLoader loader) {
         Protection protection = new Protection();
         if (arguments[0].charAt(0) == '!') {
-            protection.seal(Path.of(arguments[0].substring(1)), select(arguments, '~'), select(arguments, '='));
+            Path directory = Path.of(arguments[0].substring(1));
+            protection.seal(directory, select(arguments, '~'), select(arguments, '='), select(arguments, '^'));
         }
         Map<String, String> settings = readSettings();
         boolean isPlain = Launchers.isPlain(settings.keySet());

@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -19,8 +20,9 @@ import java.util.function.Consumer;
 /**
  * Protects the tests' files from a submission that passed the analysis ({@code integrity.py}).
  *
- * <p>Such a submission can't change permissions, so a read-only directory holds. The working directory must stay
- * writable, and a file in it can be replaced. That changes the inode's status time, which no process can set back.
+ * <p>Such a submission can't change permissions, so a read-only file or directory holds. The folders of data files stay
+ * writable, and {@link FixedFiles} keeps the files in place. If one is replaced nevertheless, as on a JDK without the patch,
+ * its inode's status time changes, which no process can set back.
  */
 final class Protection {
     /** Below the class directory; the launcher puts it last on the class path, so that it hides nothing. */
@@ -51,8 +53,9 @@ final class Protection {
      *
      * @param classes binary names of the tests' classes, which are loaded
      * @param files paths of the tests' data files in the working directory
+     * @param listed those of their folders to which no file may be added
      */
-    void seal(Path directory, Collection<String> classes, Collection<String> files) {
+    void seal(Path directory, Collection<String> classes, Collection<String> files, Collection<String> listed) {
         isSealed = true;
         try {
             for (String constant : InternedConstants.keepAll(directory.toFile())) {
@@ -69,6 +72,13 @@ final class Protection {
             }
             copy(Path.of(""), guarded, directory, directory.resolve(SUBMITTED));
             lockAll(directory.toFile());
+            if (!guarded.isEmpty() && FixedFiles.install(guarded)) {
+                for (Path path : List.copyOf(guarded)) {
+                    if (Files.isDirectory(path) && !listed.contains(path.toString())) {
+                        guarded.remove(path);
+                    }
+                }
+            }
             for (Path path : guarded) {
                 lock(path.toFile());
             }

@@ -13,7 +13,7 @@ from cluster.java.unit_tests import safe_api
 PATH = "Ljava/nio/file/Path;"
 OPTIONS = "[Ljava/nio/file/CopyOption;"
 
-FORBIDDEN = f"""
+FORBIDDEN = """
 java/lang/Class forName getDeclaredFields getMethod getModule getProtectionDomain newInstance
 java/lang/ClassLoader <init> loadClass setDefaultAssertionStatus
 java/lang/Runtime addShutdownHook exec load
@@ -28,16 +28,18 @@ java/lang/management/ThreadMXBean dumpAllThreads getThreadInfo setThreadCpuTimeE
 java/lang/reflect/Method invoke
 java/beans/Statement execute
 java/io/File setExecutable setReadable setReadOnly setWritable toURL
-java/io/ObjectInputStream readObject
+java/io/ObjectInputStream <init> enableResolveObject resolveClass setObjectInputFilter
+java/io/ObjectOutputStream <init> useProtocolVersion
 java/net/URI toURL
 java/net/URL <init> getContent openConnection
 java/net/http/HttpClient <init> sslContext
 java/net/http/HttpClient$Builder authenticator proxy sslContext
 java/nio/channels/FileChannel map
 java/nio/file/FileSystem provider
-java/nio/file/Files copy:({PATH}{PATH}{OPTIONS}){PATH} move createLink createSymbolicLink setAttribute
+java/nio/file/Files createLink createSymbolicLink setAttribute
 java/nio/file/SecureDirectoryStream getFileAttributeView
 java/awt/Font createFont
+java/awt/Graphics2D draw drawImage:(Ljava/awt/Image;Ljava/awt/geom/AffineTransform;) fill
 java/awt/image/Raster createRaster
 java/nio/file/attribute/PosixFileAttributeView setOwner setPermissions
 java/security/MessageDigest getProvider
@@ -53,7 +55,12 @@ java/util/concurrent/ForkJoinTask pollSubmission
 java/util/concurrent/RecursiveAction pollTask
 java/util/concurrent/RecursiveTask peekNextLocalTask
 java/util/concurrent/atomic/AtomicReferenceFieldUpdater newUpdater
-java/util/logging/Logger addHandler getLogger:(Ljava/lang/String;Ljava/lang/String;) setFilter
+java/util/logging/FileHandler <init>
+java/util/logging/Handler <init> getFormatter
+java/util/logging/SimpleFormatter format
+java/util/logging/StreamHandler <init>
+java/util/zip/ZipFile <init>
+java/util/logging/Logger getLogger:(Ljava/lang/String;Ljava/lang/String;) setFilter
 javax/crypto/Cipher getProvider
 javax/crypto/SealedObject getObject
 javax/imageio/ImageIO scanForPlugins
@@ -64,6 +71,7 @@ javax/xml/transform/TransformerException <init>
 ALLOWED = f"""
 java/awt/geom/Area <init> contains intersect
 java/awt/geom/Point2D$Float distance
+java/awt/Graphics2D drawImage:(Ljava/awt/Image;IILjava/awt/image/ImageObserver;)Z
 java/awt/image/BufferedImage <init>:(III)V getRGB setRGB
 java/io/File delete renameTo
 java/lang/Class getModifiers getResourceAsStream getSimpleName
