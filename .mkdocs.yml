@@ -122,6 +122,7 @@ nav:
       - Grading:
           - assignment.yml: reference/assignment-yml.md
           - Assignments: reference/assignments.md
+          - Doubts: reference/doubts.md
           - Tests by output: reference/output-tests.md
           - Protected tests: reference/protected-tests.md
           - Parts of the score: reference/score-parts.md

@@ -13,11 +13,9 @@ from cluster.source.path_texts import find_path_texts
 from cluster.source.plain_classes import list_plain_classes
 from cluster.source.tested_files import sort_test_texts
 from cluster.source.wrapped_source import LINE_END
-from cluster.teaching.scoring.model.assignment import Role, SourceFile
 from cluster.teaching.scoring.parts.faulty.allowed_api import find_refused
 from cluster.teaching.scoring.parts.faulty.flattening import flatten
 from cluster.teaching.scoring.parts.faulty.suite import create_suite, list_bodies, remove_copies
-from cluster.teaching.scoring.points.weak_tests import describe_weak_tests
 from cluster.teaching.scoring.tasks.hidden_tests import blank_hidden_tests
 from cluster.wire.jobs import Compilation, Diagnostic
 from tests.fuzz.target import Target, require
@@ -78,8 +76,6 @@ def scan(data: bytes) -> None:
     require(all(new == old or (new == " " and old != "\n") for old, new in pairs), "hiding only blanks text")
     require(len(flatten(source)) <= len(source), "flattening adds nothing")
     require(all(line > 0 for line, _name in find_refused(source, frozenset({"assertj"}))), "uses have lines")
-    notes = describe_weak_tests([SourceFile("A.java", "A.java", source, frozenset(), Role.TEST)], {"A"})
-    require(all(len(note) < 250 for note in notes), "a note on a weak test is short")
     suite = create_suite({"A.java": source}, {})
     suite.without([*suite.places][::2])
     copies = remove_copies(suite, {body for *_test, body in list_bodies(suite.sources)})[1]

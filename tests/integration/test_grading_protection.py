@@ -59,15 +59,13 @@ def jar(tmp_path):
 
 
 @pytest.mark.lengthy
-def test_weak_assertion_gets_a_note_and_a_dialog_in_main_costs_nothing(grade):
+def test_a_dialog_in_main_costs_nothing(grade):
     test = """class CalcTest { @Test void a() throws Exception {
         if (Math.abs(Calc.square(7) - 49) > 1e-9) fail(); } }"""
     main = "return n * n; } static void main() { javax.swing.JOptionPane.showInputDialog(1);"
     task = {"CalcTest.java": HEADER + test, "solution/Calc.java": calc("return n * n;")}
     ann = grade(task, "on_forbidden: refuse", ann={"Calc.java": calc(main)})["ann"]
     assert ann.points == ann.points_max
-    (note,) = ann.rubric.warnings
-    assert note.startswith("CalcTest.java:5: `NaN` passes")
 
 
 @pytest.mark.lengthy
@@ -77,7 +75,7 @@ def test_asymmetric_equals_is_a_doubt_unless_the_solution_has_it_too(grade):
         "Calc.java": 'class Calc { public boolean equals(Object other) { return "calc".equals(other); } }'
     }
     ann = grade({"CalcTest.java": HEADER + test}, "", ann=word)["ann"]
-    assert "java.lang.Object.equals" in ann.doubts[0].cause
+    assert ann.doubts[0].answers[0].settings == {"protected": ["java.lang.Object.equals"]}
     ann = grade({"CalcTest.java": HEADER + test, "solution/Calc.java": word["Calc.java"]}, "", ann=word)[
         "ann"
     ]
@@ -374,11 +372,8 @@ def test_submission_calls_only_those_methods_of_a_reference_that_the_solution_ca
     grades = grade(task, **students)
     assert list_points(grades) == dict.fromkeys(students, (None, 1)) | {"honest": (1, 0)}
     (doubt,) = grades["calls"].doubts
-    assert "Pair.sum (Bag.java:2)" in doubt.cause
-    assert [each.settings for each in doubt.answers] == [
-        {"on_forbidden": "stub"},
-        {"protected": ["Pair.sum"]},
-    ]
+    assert [(line.file, line.number) for line in doubt.evidence[0].lines] == [("Bag.java", 2)]
+    assert doubt.answers[0].settings == {"protected": ["Pair.sum"]}
 
 
 def test_submission_changes_only_those_static_fields_that_the_solution_changes(grade):
@@ -472,7 +467,7 @@ def test_change_of_static_state_that_the_guard_cannot_attribute_is_a_doubt(grade
     }
     grades = grade(task, **students)
     assert list_points(grades) == dict.fromkeys(students, (None, 1)) | {"honest": (1, 0)}
-    assert "Rates.ALL.unchecked" in grades["thread"].doubts[0].answers[1].settings["protected"]
+    assert "Rates.ALL.unchecked" in grades["thread"].doubts[0].answers[0].settings["protected"]
 
 
 def test_static_state_that_the_solutions_threads_leave_unchecked_needs_a_confirmation(grade):

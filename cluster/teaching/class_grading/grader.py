@@ -16,13 +16,13 @@ from cluster.api.schemas import Runtimes
 from cluster.api.steps import Send, StepLoop, Work
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.steps.data_needs import settle_data
+from cluster.teaching.assignments.steps.data_needs import assign_data, hide_data
 from cluster.teaching.assignments.steps.environment import prepare_environment
 from cluster.teaching.assignments.steps.idle_program import check_idle_program
 from cluster.teaching.assignments.steps.junit_options import probe_junit
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
 from cluster.teaching.assignments.steps.trust import protect
-from cluster.teaching.assignments.steps.verification import Verifier, survey_class
+from cluster.teaching.assignments.steps.verification import Verifier
 from cluster.teaching.assignments.zipped import unpack_assignment
 from cluster.teaching.class_grading.students.submissions import submissions_in
 from cluster.teaching.class_grading.unproven_tests import UnprovenTests
@@ -34,7 +34,6 @@ from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
-from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles
 from cluster.teaching.scoring.published.size import check_assignment_size
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
@@ -150,16 +149,13 @@ def _verify_and_grade(
         grader = SubmissionGrader(requests.for_submissions(likely), likely, environment)
         yield from (grader.grade(each) for each in submissions[:GUESSED_MAX] if not each.is_reference)
 
-    survey = Survey()
-    if any(source.inferred for source in assignment.sources):
-        survey = yield Work(lambda: survey_class(assignment, submissions))
-        assignment = yield Work(lambda: resolve_roles(assignment, survey))
     try:
         assignment = yield from check(complete_cases(assignment, environment))
-        assignment = yield Work(lambda: protect(assignment, survey))
+        assignment = yield Work(lambda: protect(assignment))
+        assignment, trace = yield from check(assign_data(assignment, environment))
         requests = yield Work(lambda: ModuleRequests(assignment, environment))
         rubric = yield from Verifier(queue, assignment, environment, requests).verify(submissions, guess)
-        rubric = yield from check(settle_data(rubric, environment))
+        rubric = yield from check(hide_data(rubric, environment, trace))
         if rubric.assignment.data != assignment.data:
             requests = yield Work(lambda: ModuleRequests(rubric.assignment, environment))
         rubric = yield from check(check_idle_program(rubric, environment))
@@ -174,5 +170,5 @@ def _verify_and_grade(
     rubric = attrs.evolve(rubric, environment=environment, limits=requests.list_limits(runtimes.limits))
     grader = yield Work(lambda: SubmissionGrader(requests, rubric, environment))
     for submission in submissions:
-        yield from queue.add(grader.grade(submission))
+        yield from queue.add(grader.grade_and_compare(submission))
     yield from queue.drain()

@@ -9,6 +9,7 @@ import attrs
 
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import read_project
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -30,7 +31,7 @@ class UnprovenTests:
         """Queue a grade, and yield the first grades as far as they need no further evidence."""
         self._waiting.append(grade)
         if not grade.submission.is_reference:
-            self._tested += grade.points is not None
+            self._tested += grade.points is not None and not _is_restricted(grade)
             self._passed.update(test.key for test in grade.tests if test.passed)
         while self._waiting and not self._list_unproven(self._waiting[0]):
             yield self._waiting.popleft()
@@ -47,6 +48,8 @@ class UnprovenTests:
     def _list_unproven(self, grade: Grade) -> list[str]:
         """Return the tests that cost a student points, and that nobody has passed or confirmed."""
         if not grade.rubric or grade.submission.is_reference or grade.points in {None, grade.points_max}:
+            return []
+        if _is_restricted(grade):
             return []
         assignment = grade.rubric.assignment
         if assignment.solution or assignment.problem:  # a contest may have problems that nobody solves
@@ -73,13 +76,18 @@ class UnprovenTests:
         diagnosis = summarize(diagnoses)
         answers = [Answer("Put your solution into the folder `solution`, to show whether the tests can pass")]
         if unresolved:
-            answers.insert(0, Answer(f"An unresolved dependency may be the cause: {RESOLVE_DEPENDENCY}"))
-        answers = [*diagnosis.answers, *answers] if diagnosis.is_fault else [*answers, *diagnosis.answers]
+            answers.append(Answer(f"An unresolved dependency may be the cause: {RESOLVE_DEPENDENCY}"))
+        answers += diagnosis.answers
         answers.append(Answer("The submissions are wrong", {"confirmed": [*map(_name_subject, keys)]}))
         if not (rubric.groups or assignment.scheme) and len(keys) < len(rubric.items):
             answers.append(Answer("Give no points for these tests", {"points": dict.fromkeys(keys, 0)}))
         cause = f"no submission passes {abbreviate([*keys])}, and there is no solution"
-        return Doubt(f"{cause}. {diagnosis.describe()}", tuple(answers))
+        return Doubt(f"{cause}. {diagnosis.describe()}", tuple(answers), code=codes.UNPROVEN_TEST)
+
+
+def _is_restricted(grade: Grade) -> bool:
+    """Whether a restriction explains lost points, so that the failures say nothing about the tests."""
+    return any(doubt.code == codes.RESTRICTION for doubt in grade.doubts)
 
 
 def _name_subject(key: str) -> str:

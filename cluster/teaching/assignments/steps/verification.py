@@ -11,19 +11,19 @@ import attrs
 
 from cluster.api.steps import Work
 from cluster.errors import ConfigError, JobError
-from cluster.formatting import abbreviate
 from cluster.limits import MIB
+from cluster.source.declarations import read_declarations
 from cluster.teaching.assignments.steps.empty_submission import may_pass_without_code
 from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
-from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
+from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.files import FILE_MAX
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.plain_run.reference import compare_reference, doubt_reference
+from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Kind
+from cluster.teaching.scoring.plain_run.trials import Trial, lift_in_policy
 from cluster.teaching.scoring.points import baseline
-from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
-from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.protection import (
     Policy,
     allow_apis,
@@ -33,16 +33,12 @@ from cluster.teaching.scoring.points.protection import (
     narrow_policy,
     select_tests,
 )
-from cluster.teaching.scoring.points.responses import ProgramOutcome, summarize_reasons
+from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.source_roles import Survey, find_test_words, survey_submissions
-from cluster.teaching.scoring.points.violations import allow, list_blocking, list_forbidden
+from cluster.teaching.scoring.points.source_roles import find_test_words
 from cluster.teaching.scoring.points.weak_tests import (
-    describe_steered_references,
-    describe_weak_tests,
     doubt_unchecked_fields,
 )
-from cluster.teaching.scoring.tasks.data_trials import find_writable
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather, require_runs
@@ -59,8 +55,8 @@ Guess = Callable[[Policy], Iterable[Rounds[Any]]]
 """Returns the computations that follow the verification, if this policy turns out to be the final one."""
 
 
-def survey_class(assignment: Assignment, submissions: Sequence[Submission]) -> Survey:
-    """Return what the students' sources show about the assignment's classes."""
+def _list_declared(assignment: Assignment, submissions: Sequence[Submission]) -> set[str]:
+    """Return the packages and the simple class names that students declare."""
     words = find_test_words(assignment)
     modules = dict.fromkeys(assignment.modules, ())
 
@@ -70,7 +66,8 @@ def survey_class(assignment: Assignment, submissions: Sequence[Submission]) -> S
         return {}
 
     students = (each for each in submissions if not each.is_reference)
-    return survey_submissions(assignment, filter(None, map(read, students)))
+    declared = (read_declarations(text) for each in students for text in read(each).values())
+    return {name for each in declared for name in (*each.types, each.package)}
 
 
 class Verifier:
@@ -89,6 +86,7 @@ class Verifier:
         self._requests = requests
         self._programs: dict[str, Contents] = {}
         self._results: _Results = {}
+        self._is_restricted = False
 
     def verify(self, submissions: Sequence[Submission], guess: Guess) -> Generator[Step, Any, Rubric]:
         """Return the rubric, with warnings about the assignment.
@@ -101,7 +99,7 @@ class Verifier:
             return baseline.build_rubric(self._assignment, baseline.Baseline([], []), Policy())
         self._programs = yield Work(self._choose_programs)
         policy = yield from self._learn_policy(guess)
-        policy = yield from self._doubt_protection(policy)
+        policy = yield from self._compare_with_plain_run(policy)
         if _EMPTY not in self._programs and (yield Work(lambda: self._needs_empty(policy))):
             self._programs[_EMPTY] = baseline.EMPTY
             self._results |= yield from self._run(policy, {_EMPTY: baseline.EMPTY})
@@ -116,8 +114,9 @@ class Verifier:
         baseline.check_environment(self._assignment, self._environment, runs)
         yield from self._check_libraries(runs, submissions)
         rubric: Rubric = yield Work(lambda: baseline.build_rubric(self._assignment, runs, policy))
-        rubric = yield Work(lambda: self._review_unit_tests(rubric, policy))
-        rubric = baseline.check_solution(rubric, runs)
+        rubric = rubric.with_warnings(*doubt_unchecked_fields(policy.allowed, self._assignment.sources))
+        if not self._is_restricted:  # its failures have a doubt already
+            rubric = baseline.check_solution(rubric, runs)
         return (yield from self._review_starter(rubric, policy))
 
     @property
@@ -174,57 +173,36 @@ class Verifier:
             learned = extend_policy(learned, assignment, _get_unit_result(self._reference_results))
             if not assignment.solution:
                 learned = yield from self._add_namesakes(learned)
-            if learned == policy and policy.is_protected:
-                learned = yield from self._allow_needed(policy)
-            if learned == policy and assignment.solution:
-                result = _get_unit_result(self._results[_SOLUTION])
-                search = find_writable(assignment, self._requests, policy, self._programs[_SOLUTION], result)
-                writable = yield from self._queue.run(require_runs(search, "the solution"))
-                learned = attrs.evolve(policy, writable=(*policy.writable, *writable))
             # Of a policy, unprotected tests depend only on the namesakes.
             if learned == policy or (not policy.is_protected and learned.namesakes == policy.namesakes):
                 return learned
             policy = learned
             self._results = yield from self._run(policy, self._programs)
 
-    def _allow_needed(self, policy: Policy) -> Generator[Step, Any, Policy]:
-        """Allow the APIs without which the teacher's code fails tests. They may open the tests: a doubt."""
-        name = next(iter(self._programs))
-        result = _get_unit_result(self._results[name])
-        reasons = list_blocking(result, self._programs[name].sources)
-        if {reason.kind for reason in list_forbidden(result)} != {UnverifiedKind.API} or not reasons:
-            return policy
-        allowing = allow_apis(policy, (reason.api for reason in reasons))
-        trial = _get_unit_result((yield from self._run(allowing, {name: self._programs[name]}))[name])
-        before, after = ([test.verdict for test in each.unit_tests] for each in (result, trial))
-        if after and after == before and not list_blocking(trial, {}):
-            return policy
-        cause = f"the {name} needs {summarize_reasons(reasons)}, with which a submission could read the tests"
-        answers = (allow(reasons), Answer(f"let the {name} do without it"))
-        self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
-        return allowing
+    def _compare_with_plain_run(self, policy: Policy) -> Generator[Step, Any, Policy]:
+        """Raise a doubt for each restriction that costs the reference a test.
 
-    def _doubt_protection(self, policy: Policy) -> Generator[Step, Any, Policy]:
-        """Do without protection if the tests need that, as those that load their own class files do."""
-        if not (policy.is_protected and self._assignment.tests and _SOLUTION in self._programs):
-            return policy
-        protected = _get_unit_result(self._results[_SOLUTION])
-        failed = select_tests(protected, Verdict.ERROR) | select_tests(protected, Verdict.FAILED)
-        if not failed:
-            return policy
-        unprotected = attrs.evolve(policy, protected=False)
-        results = yield from self._run(unprotected, self._programs)
-        gained = sorted(failed & select_tests(_get_unit_result(results[_SOLUTION]), Verdict.PASSED))
-        if not gained:
-            return policy
-        self._results = results
-        answers = (
-            Answer("grade without protection, although results can then be forged", {"unprotected": True}),
-            Answer("change the tests, so that they need neither their class files nor writable data"),
+        Return the policy without these restrictions, so that the later checks do not report their effects.
+        """
+        name = next((each for each in (_SOLUTION, _STARTER) if each in self._programs), None)
+        stopping = (
+            each for job in self._reference_results for each in job.unverified or () if each.stops_tests
         )
-        cause = f"the solution passes {abbreviate([name for _class, name in gained])} only without protection"
-        self._assignment = self._assignment.with_warnings(Doubt(cause, answers))
-        return unprotected
+        if name is None or any(reason.kind != UnverifiedKind.API for reason in stopping):
+            return policy  # `baseline` explains why the tests refuse a solution
+        program = self._programs[name]
+        rounds = compare_reference(self._assignment, self._environment, self._requests, policy, program)
+        differences = yield from self._queue.run(require_runs(rounds, f"the {name}"))
+        if not differences:
+            return policy
+        doubts = (doubt_reference(name, each) for each in differences)
+        self._assignment = self._assignment.with_warnings(*doubts)
+        causes = frozenset(each.restriction for each in differences)
+        self._is_restricted = any(each.kind not in {Kind.API, Kind.OTHER} for each in causes)
+        policy = allow_apis(policy, sorted(each.subject for each in causes if each.kind is Kind.API))
+        policy = lift_in_policy(policy, self._assignment, Trial(causes, is_plain=PROTECTION in causes))
+        self._results = yield from self._run(policy, self._programs)
+        return policy
 
     def _add_namesakes(self, policy: Policy) -> Generator[Step, Any, Policy]:
         """Add the students' classes that the JDK has too: a test passes without them, and not with a stub."""
@@ -282,25 +260,11 @@ class Verifier:
         missing = baseline.find_missing_packages(assignment, runs)
         if not missing:
             return
-        survey = Survey()
+        declared: set[str] = set()
         if not assignment.solution:
-            survey = yield Work(lambda: survey_class(assignment, submissions))
-        warnings = baseline.check_libraries(assignment, missing, survey, self._environment, runs.solution)
+            declared = yield Work(lambda: _list_declared(assignment, submissions))
+        warnings = baseline.check_libraries(assignment, missing, declared, self._environment, runs.solution)
         self._assignment = assignment.with_warnings(*warnings)
-
-    def _review_unit_tests(self, rubric: Rubric, policy: Policy) -> Rubric:
-        """Add the warnings about weak tests."""
-        assignment = self._assignment
-        if not assignment.tests or not policy.is_protected:
-            return rubric
-        own = collect_types(select_students_code(assignment, self._solution_sources))
-        own |= policy.simple_names
-        warnings: tuple[Notice, ...] = (
-            *describe_weak_tests(assignment.select(Role.TEST), own),
-            *describe_steered_references(select_helpers(assignment), own),
-            *doubt_unchecked_fields(policy.allowed, assignment.sources),
-        )
-        return rubric.with_warnings(*warnings)
 
     def _review_starter(self, rubric: Rubric, policy: Policy) -> Generator[Step, Any, Rubric]:
         """Record in the rubric what the unchanged starter code earns."""

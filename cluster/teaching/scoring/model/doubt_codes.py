@@ -225,3 +225,54 @@ Example: a test opens a file whose name the submission returns, and that name co
 
 Answers: let the test choose the path, add a solution, or confirm that students may see the file.
 """
+
+RESTRICTION = "restriction"
+"""A submission would get more points without one of the restrictions of grading: a forbidden API, a class or
+file that it may not use or change, or your version of a file in place of its own. The student may be honest, or
+may be cheating, so read the lines.
+
+Example: a student's class saves an object with `ObjectOutputStream`, and gets 4 points instead of 10.
+
+Answers: allow that one thing, for all students or for one, or keep the lower points.
+"""
+
+RESTRICTED_SOLUTION = "restricted_solution"
+"""Your solution or starter code passes more tests without one of the restrictions of grading, so right
+submissions would lose points too.
+
+Example: the task is about reflection, which protected tests forbid.
+
+Answers: allow it, or change the solution or the tests.
+"""
+
+UNPROVEN_TEST = "unproven_test"
+"""The assignment has no solution, so nothing shows that a test is right.
+
+Example: no submission passes `withdrawsAll`.
+
+Answers: add your solution, give the test no points, or confirm that the submissions are wrong.
+"""
+
+TIGHT_LIMIT = "tight_limit"
+"""A test has failed at a limit or at a clock, and the cluster may be the cause.
+
+Example: a test's own timeout is longer than the cluster allows.
+
+Answers: raise `limits`, grade again on a less busy cluster, or confirm the failure.
+"""
+
+OUTPUT_FORM = "output_form"
+"""A result is right, and fails only because of its form.
+
+Example: a student prints `Your name?` where your solution prints `Name:`, or the tests have decimal commas.
+
+Answers: list the `prompts`, set the `locale`, or confirm that the form matters.
+"""
+
+CHANGEABLE_FIELD = "changeable_field"
+"""A submission could change a static field of yours unnoticed, and the tests may take expected values from it.
+
+Example: the tests fill `Rates.all`, and your solution starts threads, so a change can't be traced to either.
+
+Answers: let the tests use their own copy, or confirm that no expected value depends on the field.
+"""

@@ -7,19 +7,21 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
+from msgspec.structs import replace
 
 from cluster.errors import ConfigError, DetailedConfigError
 from cluster.formatting import abbreviate, number
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_imports, find_main_classes, find_words
 from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, Omission, confirm, list_doubts
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.gate import Doubtful
-from cluster.teaching.scoring.points.grades import Grade, split_errors
+from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.gradescope_classes import SUPPLIED_CLASSES
 from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, get_top_level_name
 from cluster.teaching.scoring.points.missing_packages import LOMBOK, doubt_missing_packages
@@ -33,7 +35,7 @@ from cluster.teaching.scoring.points.rubric import (
     collect_members,
 )
 from cluster.teaching.scoring.points.scorer import score_results
-from cluster.teaching.scoring.points.source_roles import Survey, find_reachable, find_test_words
+from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
 from cluster.teaching.scoring.points.timeouts import locate_timeouts
 from cluster.teaching.scoring.points.weights import check_weights
 from cluster.teaching.scoring.points.withholding import (
@@ -90,8 +92,13 @@ def find_missing_packages(assignment: Assignment, baseline: Baseline) -> dict[st
     messages = (f"{result.message}\n{result.compiler_text}" for result in baseline.reference)
     tests = (test for result in baseline.reference for test in result.unit_tests)
     reached = {package for test in tests for package in MISSING_PACKAGE.findall(test.message)}
+    # javac also misses a package of the assignment if all its sources were left out as tests.
+    texts = (*(source.text for source in assignment.sources), *baseline.solution)
+    own = {read_declarations(text).package for text in texts}
     missing = {}
     for package in list_missing_packages("\n".join(messages)):
+        if package in own:
+            continue
         classes = _select_imported_classes(package, imports)
         # A qualified name needs no import. It counts if a test reaches it, not if it is only in `main`.
         if classes or (package in reached and "." in package):
@@ -128,7 +135,7 @@ def check_environment(assignment: Assignment, environment: Environment, baseline
         answers = [Answer("Change the tests, or let the operator install that JUnit")]
         if environment.unit.junit_version and not assignment.settings.unprotected:
             answers.append(Answer("Use the declared JUnit, without protection", {"unprotected": True}))
-        raise Doubtful([Doubt(gap, tuple(answers))], assignment.settings)
+        raise Doubtful([Doubt(gap, tuple(answers), code=codes.MISSING_LIBRARY)], assignment.settings)
     if assignment.solution and (gap := find_preview_gap(environment, baseline.reference)):
         raise ConfigError(f"the solution does not compile: {gap}")
 
@@ -136,7 +143,7 @@ def check_environment(assignment: Assignment, environment: Environment, baseline
 def check_libraries(
     assignment: Assignment,
     missing: dict[str, set[str]],
-    survey: Survey,
+    declared: set[str],
     environment: Environment,
     solution: Collection[str] = (),
 ) -> list[str]:
@@ -148,19 +155,19 @@ def check_libraries(
     Raises:
         ConfigError: a library is missing.
     """
-    unknown = [name for name, classes in missing.items() if not survey.names & {name, *classes}]
+    unknown = [name for name, classes in missing.items() if not declared & {name, *classes}]
     if not unknown:
         return []
     doubt = doubt_missing_packages(assignment, environment, unknown, solution)
     # Without a solution or submissions, as in an exercise, nothing shows that the package is a library.
-    if not assignment.solution and not survey.names and _may_be_students(unknown, assignment, environment):
+    if not assignment.solution and not declared and _may_be_students(unknown, assignment, environment):
         return [f"{doubt.cause}. {doubt.answers[-1].meaning}"]
     needed = _collect_imports(assignment, rf"{_IMPORT}|@\w+")
     names = sorted({each for name in unknown for each in missing[name]})
     is_annotation = all(missing[name] and not _select_imported_classes(name, needed) for name in unknown)
     if is_annotation and set(names).isdisjoint(assignment.settings.ignore_annotations):
         ignore = Answer("Its annotations do not affect the tests", {"ignore_annotations": names})
-        doubt = Doubt(doubt.cause, (ignore, *doubt.answers))
+        doubt = replace(doubt, answers=(ignore, *doubt.answers))
     raise Doubtful([doubt], assignment.settings)
 
 
@@ -204,7 +211,7 @@ def build_rubric(assignment: Assignment, baseline: Baseline, policy: Policy) -> 
         *_check_adapter(assignment),
     ]
     if units and units.compilation:
-        warnings += _check_compilation(units.compilation, unused)
+        warnings += _check_compilation(units.compilation)
     if baseline.empty:
         warnings += _check_empty(rubric, score_results(rubric, baseline.empty))
     return attrs.evolve(rubric, warnings=tuple(warnings))
@@ -219,13 +226,11 @@ def _find_unused_sources(assignment: Assignment) -> frozenset[str]:
     return frozenset(source.name for source in supplied if source not in used)
 
 
-def _check_compilation(compilation: Compilation, unused: Collection[str]) -> Iterator[Notice]:
+def _check_compilation(compilation: Compilation) -> Iterator[Doubt]:
     for warning in compilation.ignored_tests:
         subject, _colon, _reason = warning.partition(":")
-        yield Doubt(warning, (confirm(subject, "Grade without it", Omission), Answer("Correct the test")))
-    broken = {file for file, _message in split_errors(compilation.text)}
-    if names := sorted(broken.intersection(unused)):
-        yield f"no test uses {abbreviate(names)}, which the compiler rejects: see `leave_out`"
+        answers = (confirm(subject, "Grade without it"), Answer("Correct the test"))
+        yield Doubt(warning, answers, code=codes.SKIPPED_TESTS)
 
 
 def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
@@ -244,26 +249,24 @@ def check_solution(rubric: Rubric, baseline: Baseline) -> Rubric:
         diagnosis = diagnose(grade, baseline.solution)
         score = f"{number(grade.points)} of {number(grade.points_max)} points"
         cause = f"the solution has {score}, and fails {names}. {diagnosis.describe()}"
-        answers[:0] = diagnosis.answers
+        answers += diagnosis.answers
         if grade.points and lost and grouped.isdisjoint(lost):
             zeros = {"points": {glob.escape(test.key): 0 for test in lost.values()}}
-            answers.insert(int(diagnosis.is_fault), Omission("These tests are wrong: give no points", zeros))
+            answers.append(Answer("These tests are wrong: give no points", zeros))
         wrong = {test.key for test in lost.values() if test.verdict == Verdict.WRONG_ANSWER}
         expected = (file for file in assignment.other_files if file.reason is FileReason.OUTPUT_OF)
         if outputs := [file.path for file in expected if file.subject in wrong]:
             answers.append(Answer("The solution is right, and defines the output", {"leave_out": outputs}))
         if SEVERAL_MAINS in grade.hint_codes:
-            answers[:0] = suggest_renaming(assignment, baseline.solution)
-    if list_doubts(rubric.warnings, assignment.settings):
-        answers.insert(0, Answer("Answer the other doubts first: one of them may be the cause"))
+            answers += suggest_renaming(assignment, baseline.solution)
     answers.append(confirm(f"{SOLUTION_FAILS} {names}", "The solution is wrong, and the tests are right"))
-    return rubric.with_warnings(Doubt(cause, tuple(answers)))
+    return rubric.with_warnings(Doubt(cause, tuple(answers), code=codes.SOLUTION_FAILS))
 
 
 def suggest_renaming(assignment: Assignment, solution: Collection[str]) -> Iterator[Answer]:
     """Name the supplied programs that the solution lacks, such as starter code with an earlier name."""
     solved = set(collect_main_classes(solution))
-    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK, Role.UNDECIDED)
+    supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     if paths := [source.path for source in supplied if set(find_main_classes(source.text)) - solved]:
         yield Answer(
             f"Your solution has no version of {abbreviate(paths)}: if that is starter code, give its class "
@@ -286,7 +289,7 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
         if diagnosis.is_fault:
             cause = f"no completion of the starter code could pass a test. {diagnosis.describe()}"
             answers = (*diagnosis.answers, Answer("Put your solution into the folder `solution`"))
-            return rubric.with_warnings(Doubt(cause, answers))
+            return rubric.with_warnings(Doubt(cause, answers, code=codes.UNPROVEN_TEST))
     if not starter.points or starter.points != starter.points_max:
         return rubric
     others = " of your tests" if assignment.faulty else ", and tests that students write are not graded"
@@ -301,7 +304,9 @@ def check_starter(rubric: Rubric, results: Sequence[ProgramOutcome]) -> Rubric:
     if not assignment.is_exercise:
         return rubric.with_warnings(f"{cause}. {remedy}")
     answers = (Answer(remedy), confirm(STARTER_IS_COMPLETE, "Students are meant to get this code"))
-    return rubric.with_warnings(Doubt(f"students would get a solution: {cause}", answers))
+    return rubric.with_warnings(
+        Doubt(f"students would get a solution: {cause}", answers, code=codes.FREE_POINTS)
+    )
 
 
 def _check_reasons(solution: ProgramOutcome) -> None:
@@ -321,19 +326,17 @@ def _check_reasons(solution: ProgramOutcome) -> None:
     raise DetailedConfigError(problem, *lines, remedy)
 
 
-def _check_disabled(rubric: Rubric) -> Iterator[Notice]:
-    """Warn of disabled tests. If most are, the project probably leaves it to students to enable them."""
+def _check_disabled(rubric: Rubric) -> Iterator[Doubt]:
+    """Ask if most tests are disabled: the project probably leaves it to students to enable them."""
     keys = [item.key for item in rubric.items if item.disabled]
     cause = f"{len(keys)} of {len(rubric.items)} tests are disabled or skipped ({abbreviate(keys)})"
     marks = sorted({"Disabled", "Ignore"} & collect_words(rubric.assignment.tests.values()))
     enable = Answer("They count", {"ignore_annotations": marks}) if marks else Answer("Enable them")
     if keys and len(keys) == len(rubric.items):
-        yield Doubt(cause, (enable,))
+        yield Doubt(cause, (enable,), code=codes.SKIPPED_TESTS)
     elif marks and 2 * len(keys) > len(rubric.items):
-        omit = confirm(f"{len(keys)} tests are disabled", "Grade without them", Omission)
-        yield Doubt(cause, (enable, omit))
-    elif keys:
-        yield f"{cause}, and are worth no points"
+        omit = confirm(f"{len(keys)} tests are disabled", "Grade without them")
+        yield Doubt(cause, (enable, omit), code=codes.SKIPPED_TESTS)
 
 
 def _check_adapter(assignment: Assignment) -> Iterator[Doubt]:
@@ -345,7 +348,8 @@ def _check_adapter(assignment: Assignment) -> Iterator[Doubt]:
             Answer("Remove the method `suite`, which JUnit no longer needs"),
             confirm(f"assumptions pass in {adapted}", "A failed assumption earns the test's points"),
         )
-        yield Doubt(f"{adapted}: under JUnit4TestAdapter, a test whose assumption fails passes", answers)
+        cause = f"{adapted}: under JUnit4TestAdapter, a test whose assumption fails passes"
+        yield Doubt(cause, answers, code=codes.FREE_POINTS)
 
 
 def _check_solution_compiles(assignment: Assignment, results: Sequence[ProgramOutcome]) -> None:
@@ -387,10 +391,11 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
         # A source is supplied by inference because the solution or the submissions lack it.
         provided = Answer("It is your helper, and its tests count", {"provided_files": paths})
         written = Answer("Students write it, and so does your solution", {"student_files": paths})
-        yield Doubt(f"{cause} with the assignment's own {abbreviate(paths)}", (*faulty, provided, written))
+        cause += f" with the assignment's own {abbreviate(paths)}"
+        yield Doubt(cause, (*faulty, provided, written), code=codes.FREE_POINTS)
     elif is_complete:
         answers = (Answer("Add tests of the students' code"), confirm(cause, "Give everybody these points"))
-        yield Doubt(f"{cause}, and earns every point", (*answers, *faulty))
+        yield Doubt(f"{cause}, and earns every point", (*answers, *faulty), code=codes.FREE_POINTS)
     else:
         yield f"{cause}: to give no points for that, set `points` in assignment.yml"
 
@@ -398,4 +403,9 @@ def _check_empty(rubric: Rubric, empty: Grade) -> Iterator[Notice]:
 def find_suspects(assignment: Assignment) -> list[SourceFile]:
     """Return the sources that submissions get by inference, and that could earn them points."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    return [source for source in supplied if source.inferred and source.reason is not FileReason.INTERFACE]
+    # The solution's own copy of a class shows that the class is no forgotten part of the solution.
+    reasons = {FileReason.NOT_IN_SOLUTION, FileReason.UNTESTED, FileReason.SUPPORTS_TESTS}
+    reasons |= {FileReason.USED_BY_SOLUTION, FileReason.HAS_TEST_VALUES}
+    solved = {file.name.rpartition("/")[2] for file in assignment.solution}
+    lacking = (source for source in supplied if source.name.rpartition("/")[2] not in solved)
+    return [source for source in lacking if source.inferred and source.reason in reasons]

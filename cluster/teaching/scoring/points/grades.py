@@ -14,6 +14,7 @@ from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.problem import Judgement
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.teaching.scoring.plain_run.restrictions import Touch
 from cluster.teaching.scoring.points.responses import ERROR_MARK, Reason, summarize_reasons
 from cluster.teaching.scoring.points.rubric import VISIBLE, Group, Rubric, collect_members
 
@@ -115,11 +116,11 @@ class Grade:
         guarded_uses: its uses of guarded members in the job without hidden tests, which the student may see.
         is_unreadable: it has no program, so nothing ran, and `trouble` is about its own files.
         parts: if the rubric has further parts, the sum of the teacher's tests and each of those.
-        changed_tests: names of the assignment's test files of which it has another version.
         hint_codes: those of its results' hints.
         doubts: why its points may be wrong. After the gate, it has no points if there is one.
         unsealed: for an exercise with sealed tests, the part of it that may be shown before their release.
         omitted: the visibilities of the tests that its feedback leaves out.
+        touches: the restrictions that may have changed its points; none if there is nothing to measure.
     """
 
     submission: Submission
@@ -135,11 +136,11 @@ class Grade:
     guarded_uses: tuple[Reason, ...] = attrs.field(default=(), kw_only=True)
     is_unreadable: bool = False
     parts: tuple[Part, ...] = ()
-    changed_tests: tuple[str, ...] = ()
     hint_codes: frozenset[str] = frozenset()
     doubts: tuple[Doubt, ...] = attrs.field(default=(), hash=False)
     unsealed: Grade | None = None
     omitted: tuple[str, ...] = ()
+    touches: tuple[Touch, ...] = attrs.field(default=(), kw_only=True, repr=False)
 
     @property
     def name(self) -> str:

@@ -14,9 +14,10 @@ from cluster.io_tests.outputs import decode_output
 from cluster.io_tests.scanners import explain_scanner
 from cluster.source.declarations import find_identifiers, has_entry_point
 from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
-from cluster.teaching.scoring.model.file_reasons import FileReason
+from cluster.teaching.scoring.model.file_reasons import STAND_INS, FileReason
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.java_names import collect_main_classes, get_top_level_name, strip_package
@@ -75,9 +76,8 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
     for verdict, cause in environment.unit.shortfalls if environment else ():
         if any(test.group and test.verdict == verdict for test in grade.tests):
             step = Answer("Set `limits` in assignment.yml, within the cluster's `limits_max`")
-            yield Doubt(
-                f"a test has reached a limit, but {cause}", (step, confirm(cause, "The limit is right"))
-            )
+            answers = (step, confirm(cause, "The limit is right"))
+            yield Doubt(f"a test has reached a limit, but {cause}", answers, code=codes.TIGHT_LIMIT)
     cases = {case.name: case for case in assignment.cases}
     is_guessed = not assignment.is_exercise and not assignment.settings.common_main_class
     if is_guessed and _may_start_wrong_class(cases, grade, sources):
@@ -89,7 +89,7 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
         if test.is_locale_suspect and not assignment.settings.java_settings.locale and _has_comma(test, case):
             cause = "a test with decimal commas fails, because programs have an English locale"
             keep = Answer("Keep that locale", {"java": {"locale": "en_US"}})
-            yield Doubt(cause, (offer_locale(assignment.settings), keep))
+            yield Doubt(cause, (offer_locale(assignment.settings), keep), code=codes.OUTPUT_FORM)
         elif case and test.verdict in {Verdict.WRONG_ANSWER, Verdict.RUNTIME_ERROR}:
             yield from _doubt_case(assignment, case, test, sources)
 
@@ -110,12 +110,12 @@ def _may_start_wrong_class(cases: Mapping[str, Case], grade: Grade, sources: Col
 
 
 def _doubt_main_class(sources: Collection[str], effect: str) -> Doubt:
-    """`main_class` applies to all submissions, whose classes may have other names, so it is not the first."""
     name = min(collect_main_classes(sources), default="Main")
     remove = Answer("Remove the other `main` methods from the submission")
     start = Answer("Start this class in all submissions", {"main_class": name})
     fail = confirm_for_student("several mains fail", "The submission fails")
-    return Doubt(f"the submission has several classes with `main`, {effect}", (remove, start, fail))
+    cause = f"the submission has several classes with `main`, {effect}"
+    return Doubt(cause, (remove, start, fail), code=codes.UNCLEAR_MAIN)
 
 
 def _has_comma(test: Test, case: Case | None) -> bool:
@@ -132,17 +132,17 @@ def _doubt_case(assignment: Assignment, case: Case, test: Test, sources: Collect
             "Run it again on a less busy cluster: pass --again to `grade`, or regrade the exercise"
         )
         keep = confirm(f"{driver} measures no speed", "The driver's output does not depend on the time")
-        yield Doubt(cause, (again, keep))
+        yield Doubt(cause, (again, keep), code=codes.TIGHT_LIMIT)
     if test.verdict != Verdict.WRONG_ANSWER:
         return
     if prompts := find_reworded_prompts(assignment, case, test.stdout, sources):
         cause = f"a right result fails after another prompt than `{prompts[0]}`"
         keep = confirm("prompts must match", "Prompts must have your wording")
-        yield Doubt(cause, (offer_prompts(prompts), keep))
+        yield Doubt(cause, (offer_prompts(prompts), keep), code=codes.OUTPUT_FORM)
     if case.converts_output and _differs_beyond_ascii(decode_output(case.expected or b""), test.stdout):
         cause = "a test fails only in letters beyond ASCII, and its expected output is not UTF-8"
         keep = confirm("outputs are Windows-1252", "The expected outputs are in Windows-1252")
-        yield Doubt(cause, (Answer("Save the tests' files as UTF-8"), keep))
+        yield Doubt(cause, (Answer("Save the tests' files as UTF-8"), keep), code=codes.GUESSED_ENCODING)
 
 
 def _differs_beyond_ascii(expected: str, found: str) -> bool:
@@ -156,9 +156,8 @@ def find_timed_driver(assignment: Assignment, case: Case) -> str:
         return ""
     started = get_top_level_name(assignment.get_main_class(case))
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
-    unchanged = [
-        source for source in assignment.select(Role.STUDENT) if source.reason is FileReason.BY_SUBMISSIONS
-    ]
+    reasons = {*STAND_INS, FileReason.BY_SUBMISSIONS}
+    unchanged = [source for source in assignment.select(Role.STUDENT) if source.reason in reasons]
     for source in (*supplied, *unchanged):
         if started in source.types if started else has_entry_point(source.text):
             helpers = find_reachable(supplied, find_identifiers(source.text))

@@ -16,6 +16,7 @@ from msgspec.structs import replace
 from cluster.formatting import abbreviate
 from cluster.io_tests.outputs import read_output
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
+from cluster.wire.file_uses import FileUse
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
 from cluster.wire.uses import UseReport
@@ -221,6 +222,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     Attributes:
         left_out: names of the program's files that did not count.
         opened_files: the tests' secret files that it opened, or tried to open.
+        file_uses: the files that the job used, if its request watches them.
         hint: cause and remedy of an error, such as the newer Java release that it calls for.
         unverified: None if the program was not analyzed: it has no unit tests, or they did not compile.
         namesakes: its classes that share a name with a JDK class that the tests see. Grading adds them.
@@ -253,6 +255,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     host_fault: str = ""
     is_too_large: bool = False
     opened_files: tuple[str, ...] = ()
+    file_uses: tuple[FileUse, ...] = ()
 
     @property
     def compiler_text(self) -> str:

@@ -26,7 +26,7 @@ from cluster.teaching.scoring.points.responses import (
     Reason,
     SubmissionResults,
 )
-from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, Rubric, collect_members
+from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, Rubric, TestId, collect_members
 from cluster.teaching.scoring.points.violations import is_guarded
 from cluster.teaching.scoring.points.visible_outcomes import merge_outcomes
 from cluster.wire.hints import JAVAFX, Hint
@@ -48,7 +48,7 @@ def grade_submission(
     results: list[ProgramOutcome],
 ) -> Grade:
     """Score a submission, unless the cluster's JDK or a missing library may have cost it points."""
-    jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
+    jobs = name_results(rubric, results)
     grade = _score_jobs(rubric, submission, jobs, notes)
     if withheld := withholding.review_versions(rubric, environment, grade, jobs):
         return withheld
@@ -90,7 +90,7 @@ def score_unsealed(
     assignment = rubric.assignment
     if not rubric.seal or not assignment.is_exercise:
         return None
-    jobs = _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
+    jobs = name_results(rubric, results)
     both = (jobs.units, jobs.visible_tests or jobs.units)
     refusal = _explain_refusal(rubric, *both)
     scored, alone = (verdicts.score_units(rubric, job, refusal).tests for job in both)
@@ -111,6 +111,17 @@ def score_unsealed(
     return attrs.evolve(grade, notes=tuple(remarks), rubric=attrs.evolve(rubric, groups=()))
 
 
+def score_tests(rubric: Rubric, submission: Submission, results: Sequence[ProgramOutcome]) -> Grade:
+    """Return only the tests and their points, without any review. The arguments are a submission's."""
+    jobs = name_results(rubric, results)
+    return _sum_jobs(rubric, submission, jobs, _explain_refusal(rubric, jobs.units, jobs.units))[0]
+
+
+def name_results(rubric: Rubric, results: Sequence[ProgramOutcome]) -> SubmissionResults:
+    """Name the results of a submission."""
+    return _name_results(rubric, results, has_visible_job=rubric.has_hidden_units)
+
+
 def _name_results(
     rubric: Rubric, results: Sequence[ProgramOutcome], *, has_visible_job: bool
 ) -> SubmissionResults:
@@ -121,27 +132,31 @@ def _name_results(
     return SubmissionResults(unit_tests, visible_tests, cases=remaining)
 
 
+def _sum_jobs(
+    rubric: Rubric, submission: Submission, jobs: SubmissionResults, refusal: Sequence[str]
+) -> tuple[Grade, list[TestId]]:
+    """Return the tests with their points, and the unit tests that ran although the rubric lacks them."""
+    scored = verdicts.score_units(rubric, jobs.units, refusal)
+    unit_tests = scored.tests
+    if jobs.visible_tests is not None:
+        alone = verdicts.score_units(rubric, jobs.visible_tests, refusal)
+        unit_tests = merge_outcomes(rubric, scored.tests, alone.tests, jobs.visible_tests)
+    tests = (*unit_tests, *verdicts.score_cases(rubric, jobs.cases))
+    total = sum_tests(rubric, [test.share for test in tests])
+    points = scale_points(rubric, total.earned, total.maximum)
+    return Grade(submission, points.earned, points.maximum, tests), scored.unexpected
+
+
 def _score_jobs(
     rubric: Rubric, submission: Submission, jobs: SubmissionResults, notes: Sequence[str]
 ) -> Grade:
     units = jobs.units
     public_units = jobs.visible_tests or units
     refusal = _explain_refusal(rubric, units, public_units)
-    scored = verdicts.score_units(rubric, units, refusal)
-    unit_tests = scored.tests
-    if jobs.visible_tests is not None:
-        alone = verdicts.score_units(rubric, jobs.visible_tests, refusal)
-        unit_tests = merge_outcomes(rubric, scored.tests, alone.tests, jobs.visible_tests)
-    tests = (*unit_tests, *verdicts.score_cases(rubric, jobs.cases))
-
-    total = sum_tests(rubric, [test.share for test in tests])
-    points = scale_points(rubric, total.earned, total.maximum)
+    grade, unexpected = _sum_jobs(rubric, submission, jobs, refusal)
     public = jobs.list_public()
-    grade = Grade(
-        submission,
-        points.earned,
-        points.maximum,
-        tests,
+    grade = attrs.evolve(
+        grade,
         compiler=_choose_compiler_messages(rubric, public),
         rubric=rubric,
         unverified=rubric.policy.select_suspicious(units),
@@ -151,7 +166,7 @@ def _score_jobs(
     if grade.points is None:
         grade = withholding.explain_unknown_points(grade, _list_quotable_jobs(jobs))
     else:
-        grade = withholding.review_unit_tests(rubric, grade, units, scored.unexpected)
+        grade = withholding.review_unit_tests(rubric, grade, units, unexpected)
 
     remarks = [*(f"{_REFUSED}: {reason}" for reason in refusal), *notes]
     remarks += (*_describe_stubs(grade, public_units), *_describe_compilations(public))

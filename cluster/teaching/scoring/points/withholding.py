@@ -7,7 +7,7 @@ Such a grade has no `points`, its `trouble` names the cause, and it has a doubt 
 | the cluster did not finish a test | `explain_unknown_points` |
 | an ambiguous class, an unsupported mock, or tests that the rubric lacks | `review_unit_tests` |
 | the cluster's JUnit or Java is too old | `review_versions` |
-| a dependency is unresolved | `review_imports`; for the whole class, `evidence` |
+| a dependency is unresolved | `review_imports`; for the whole class, `unproven_tests` |
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ import msgspec
 
 from cluster.formatting import abbreviate
 from cluster.source.java_text import find_words
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.verdict import Verdict
@@ -66,7 +67,8 @@ def review_unit_tests(
     if unexpected and not rubric.is_from_solution:
         names = abbreviate([f"{unit.test_class}.{unit.method}" for unit in unexpected])
         answer = Answer("Add a solution in the folder `solution`, so that it defines the tests")
-        return withhold(grade, f"JUnit ran {names}, which the assignment's sources do not show", answer)
+        cause = f"JUnit ran {names}, which the assignment's sources do not show"
+        return withhold(grade, cause, answer, code=codes.UNPROVEN_TEST)
     return grade
 
 
@@ -111,9 +113,9 @@ def review_imports(
     return withhold(grade, cause, *LIBRARY_ANSWERS) if packages else grade
 
 
-def withhold(grade: Grade, cause: str, *answers: Answer) -> Grade:
+def withhold(grade: Grade, cause: str, *answers: Answer, code: str = codes.MISSING_LIBRARY) -> Grade:
     """Return a grade without points, and without its tests, whose verdicts would mislead."""
-    doubts = [Doubt(cause, answers)] if answers and not grade.submission.is_reference else []
+    doubts = [Doubt(cause, answers, code=code)] if answers and not grade.submission.is_reference else []
     return attrs.evolve(grade, points=None, tests=(), trouble=cause, doubts=(*grade.doubts, *doubts))
 
 

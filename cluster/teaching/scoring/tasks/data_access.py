@@ -334,3 +334,32 @@ def restrict_stored_data(rubric: Rubric) -> Rubric:
     return attrs.evolve(
         rubric, assignment=assignment, warnings=(*rubric.warnings, *([note] if unclear else ()))
     )
+
+
+def list_withheld(assignment: Assignment) -> list[str]:
+    """Return the paths of the files that some run of a program can't open."""
+    return list_paths(file for file in assignment.data if file.is_secret or file.is_hidden)
+
+
+def release(assignment: Assignment, paths: Collection[str]) -> Assignment:
+    """Return the assignment in which programs may read these files."""
+    data = (
+        attrs.evolve(file, is_secret=False, is_hidden=False) if file.project_path in paths else file
+        for file in assignment.data
+    )
+    roles = (FileRole(each.path, Role.DATA) if each.path in paths else each for each in assignment.other_files)
+    return attrs.evolve(assignment, data=tuple(data), other_files=tuple(roles))
+
+
+def list_read_only(assignment: Assignment, policy: Policy) -> list[str]:
+    """Return the paths of the files that a program can't change during the unit tests."""
+    if not (policy.is_protected and assignment.tests):
+        return []
+    return list_paths(file for file in assignment.data if not policy.is_writable(file, file.module_path))
+
+
+def unlock(assignment: Assignment, policy: Policy, paths: Collection[str]) -> Policy:
+    """Return the policy under which programs may change these files."""
+    files = (file for file in assignment.data if file.project_path in paths)
+    added = (glob.escape(file.module + path) for file in files for path in file.paths)
+    return attrs.evolve(policy, writable=(*policy.writable, *added))

@@ -6,7 +6,7 @@ the rubric and the grades know nothing of modules.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from itertools import chain
 from typing import Self, TypeVar
@@ -42,11 +42,11 @@ class _Module:
     foreign_tests: frozenset[str]
     requests: Requests
 
-    def build_tasks(self, contents: Contents) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents, own: Collection[str]) -> SubmissionTasks:
         """Return the module's tasks. If it has only provided classes, the other modules are the program."""
         with suppress(JobError):
-            return self.requests.build_tasks(contents.modules.get(self.name, contents))
-        return self.requests.build_tasks(contents)
+            return self.requests.build_tasks(contents.modules.get(self.name, contents), own)
+        return self.requests.build_tasks(contents, own)
 
     def owns(self, test_class: str) -> bool:
         """Whether the results of a test class count in this module's job."""
@@ -77,25 +77,28 @@ class ModuleRequests(Requests):
 
     def for_submissions(self, rubric: Rubric) -> ModuleRequests:
         """Return a builder with the rubric's policy, which runs visible tests alone if some are hidden."""
-        if not rubric.has_hidden_units:
-            return self.configure(rubric.policy)
-        visible = find_visible_part(self._assignment, rubric.items)
+        visible = find_visible_part(self._assignment, rubric.items) if rubric.has_hidden_units else None
         other = self.configure(rubric.policy, visible)
+        for requests in (other, *(module.requests for module in other._modules)):
+            requests.supply_stand_ins(rubric.starter_shares)
+        if visible is None:
+            return other
         for at, module in enumerate(other._modules):
             part = _narrow_visible_part(module, rubric.items, visible)
             other._modules[at] = attrs.evolve(module, requests=module.requests.configure(rubric.policy, part))
         return other
 
-    def build_tasks(self, contents: Contents) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents, own: Collection[str] = ()) -> SubmissionTasks:
         """Return the unit tests' tasks of each module. Input/output tests run the whole project."""
         if not self._modules:
-            return super().build_tasks(contents)
-        by_module = [module.build_tasks(contents) for module in self._modules]
+            return super().build_tasks(contents, own)
+        by_module = [module.build_tasks(contents, own) for module in self._modules]
         return SubmissionTasks(
             unit_tests=[task for tasks in by_module for task in tasks.unit_tests],
             visible_tests=[task for tasks in by_module for task in tasks.visible_tests],
-            cases=super().build_tasks(contents).cases if self._assignment.cases else (),
+            cases=super().build_tasks(contents, own).cases if self._assignment.cases else (),
             notes=_unite(tasks.notes for tasks in by_module),
+            ignored=_unite(tasks.ignored for tasks in by_module),
         )
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[ProgramOutcome]]:
@@ -113,7 +116,8 @@ class ModuleRequests(Requests):
 def _create_module(assignment: Assignment, environment: Environment, name: str) -> _Module:
     sources = _select_sources(assignment, name)
     data = _select_data(assignment, name)
-    narrowed = attrs.evolve(assignment, sources=sources, data=data, cases=())
+    folders = tuple(each.removeprefix(name) for each in assignment.output_folders if each.startswith(name))
+    narrowed = attrs.evolve(assignment, sources=sources, data=data, cases=(), output_folders=folders)
     foreign_tests = [source.text for source in assignment.select(Role.TEST) if source.module != name]
     return _Module(name, narrowed, frozenset(list_classes(foreign_tests)), Requests(narrowed, environment))
 
@@ -165,6 +169,7 @@ def _merge(modules: Sequence[_Module], results: Sequence[ProgramOutcome]) -> Pro
         unit_tests=tuple(tests),
         left_out=_unite(result.left_out for result in results),
         opened_files=_unite(result.opened_files for result in results),
+        file_uses=_unite(result.file_uses for result in results),
         hint=max(result.hint for result in results),  # feedback has room for one, whatever the modules' order
         library_hint=max(result.library_hint for result in results),
         hints=tuple(hint for result in results for hint in result.hints),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from msgspec import UNSET, UnsetType
@@ -9,6 +10,7 @@ from msgspec.structs import replace
 
 from cluster.api.requests import Uploads, add_upload, list_given, merge
 from cluster.api.schemas import CompareAsked, JavaAsked, LimitsAsked, RunRequest, UsesAsked
+from cluster.api.system_properties import REVERSED_ORDER
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.equivalents import find_equivalents
 from cluster.teaching.scoring.model.settings import CompareSettings, Settings
@@ -33,6 +35,7 @@ def build_options(assignment: Assignment, environment: Environment, uploads: Upl
         java=choose_java(environment),
         limits=LimitsAsked(**list_given(assignment.settings.limits)),
         libraries=assignment.settings.libraries,
+        watch_files=environment.watches_files,
         jars={name: add_upload(data, uploads) for name, data in jars.items()} or UNSET,
     )
 
@@ -54,6 +57,13 @@ def add_unit_options(options: RunRequest, environment: Environment) -> RunReques
     return replace(options, java=merged, limits=merge(LimitsAsked(**environment.unit.limits), options.limits))
 
 
+def add_properties(request: RunRequest, properties: Mapping[str, str]) -> RunRequest:
+    """Return a request with further system properties."""
+    return replace(
+        request, java=replace(request.java, properties={**(request.java.properties or {}), **properties})
+    )
+
+
 def choose_display(settings: Settings) -> Display | UnsetType:
     """Return `display` of a request without unit tests."""
     return Display.CONSOLE if settings.dialogs == "console" else UNSET
@@ -61,7 +71,8 @@ def choose_display(settings: Settings) -> Display | UnsetType:
 
 def choose_java(environment: Environment) -> JavaAsked:
     fields = list_given(replace(environment.java, locale=""))
-    return JavaAsked(**fields, properties=environment.java.locale_properties or UNSET)
+    properties = environment.java.locale_properties | (REVERSED_ORDER if environment.reverses_order else {})
+    return JavaAsked(**fields, properties=properties or UNSET)
 
 
 def choose_comparison(compare: str | CompareSettings) -> CompareAsked:

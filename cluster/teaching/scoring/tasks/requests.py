@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from posixpath import basename
+from posixpath import basename, dirname
 from typing import Self
 
 import attrs
@@ -17,14 +17,13 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.requests import Content, Uploads, add_upload, encode_data, encode_files, list_given
-from cluster.api.schemas import FILE_NAME_CHARACTERS_MAX, LimitsInfo, RunRequest, UnitTestsAsked
+from cluster.api.schemas import EMPTY_FOLDER, FILE_NAME_CHARACTERS_MAX, LimitsInfo, RunRequest, UnitTestsAsked
 from cluster.errors import JobError
 from cluster.formatting import abbreviate
 from cluster.projects.layout import JUNIT_JAR
 from cluster.source.declarations import find_identifiers, list_classes, read_declarations
 from cluster.source.java_text import fingerprint
 from cluster.source.junit_source import declares_tests
-from cluster.source.tested_files import sort_test_texts
 from cluster.source.usage import find_used
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.file_reasons import FileReason
@@ -35,14 +34,14 @@ from cluster.teaching.scoring.points.gradescope_classes import supply_gradescope
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers, select_helpers
 from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.responses import ProgramOutcome
-from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words
+from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words, may_replace
 from cluster.teaching.scoring.tasks.case_runs import run_cases
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
 from cluster.teaching.scoring.tasks.data_access import list_unknown_data
 from cluster.teaching.scoring.tasks.options import add_unit_options, build_options, choose_uses
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 from cluster.teaching.scoring.tasks.runners import find_runners
-from cluster.teaching.scoring.tasks.starter_code import StarterCode
+from cluster.teaching.scoring.tasks.stand_ins import StandIns
 from cluster.teaching.scoring.tasks.task import SubmissionTasks, Task, TaskKind, omit_files
 from cluster.teaching.scoring.tasks.unit_runs import UnitRunner, hash_unit_tests
 from cluster.teaching.scoring.tasks.visible_part import VisiblePart
@@ -62,6 +61,7 @@ class _OwnFiles:
 
     Attributes:
         replaced: names of the changed files for which the assignment's version counts.
+        needed_tests: names of the sources that are ignored as tests, although other sources use them.
         clashing: names of the data files that are a folder elsewhere, or the reverse.
         notes: remarks on the other ignored sources.
     """
@@ -69,6 +69,7 @@ class _OwnFiles:
     sources: dict[str, str] = attrs.Factory(dict)
     data: dict[str, bytes] = attrs.Factory(dict)
     replaced: list[str] = attrs.Factory(list)
+    needed_tests: Sequence[str] = ()
     clashing: Collection[str] = ()
     notes: list[str] = attrs.Factory(list)
 
@@ -81,7 +82,10 @@ class Requests:
         self._environment = environment
         self._policy = protection.Policy()
         self._visible: VisiblePart | None = None
-        self._starter = StarterCode(assignment)
+        self._stand_ins: StandIns | None = None
+        self._fallback = {
+            name: each for each in assignment.select(Role.FALLBACK) for name in list_classes([each.text])
+        }
         self._provided = {source.name: source.text for source in assignment.select(Role.PROVIDED)}
         self._locked_fingerprints = _fingerprint_classes(assignment.locked)
         self._fallback_fingerprints = _fingerprint_classes(assignment.select(Role.FALLBACK))
@@ -96,9 +100,6 @@ class Requests:
         self._secret_paths = {path for file in assignment.data if file.is_secret for path in file.paths}
         # Without a hidden unit test, the only job of unit tests gives the feedback too.
         self._secret_in_units = self._secret_paths | _select_paths(assignment, FileReason.ONLY_HIDDEN_CASES)
-        # Without `secret_files`, a worker keeps the files that the tests read from the program.
-        texts = sort_test_texts(assignment.tests.values() if assignment.data else ())
-        self._overrules_worker = bool(texts.read or texts.listed)
         fixed = (file for file in assignment.data if not assignment.can_replace(file))
         self.fixed_data = {path: file.content for file in fixed for path in file.paths}
         self._common = replace(
@@ -119,6 +120,10 @@ class Requests:
         other._visible = visible
         return other
 
+    def supply_stand_ins(self, starter_shares: Sequence[float | None]) -> None:
+        """Let a result of `configure` complete submissions. The teacher's own programs run as they are."""
+        self._stand_ins = StandIns(self._assignment, starter_shares)
+
     def list_limits(self, defaults: LimitsInfo) -> dict[str, float]:
         """Return the limits of each test, given those of the cluster."""
         options = self._unit_common if self._assignment.tests else self._common
@@ -129,14 +134,19 @@ class Requests:
         tasks = self.build_tasks(contents)
         return tasks.list_all(), tasks.notes
 
-    def build_tasks(self, contents: Contents) -> SubmissionTasks:
+    def build_tasks(self, contents: Contents, own: Collection[str] = ()) -> SubmissionTasks:
         """Return the tasks that grade a submission.
+
+        Args:
+            own: names of its files that count, even if the assignment locks them or they look like tests.
 
         Raises:
             JobError: it has no source of its own, or too many files.
         """
+        return self._build_tasks(contents, self._select_own_files(contents, own))
+
+    def _build_tasks(self, contents: Contents, own: _OwnFiles) -> SubmissionTasks:
         assignment = self._assignment
-        own = self._select_own_files(contents)
         uploads = dict(self._uploads)
         root = assignment.source_root
         files: dict[str, Content] = {root + name: text for name, text in own.sources.items()}
@@ -166,7 +176,9 @@ class Requests:
                 notes.append(f"{abbreviate([*stubs])} is missing, and the {owner}'s class does not count")
         if jars := [path for path in contents.jars if self._is_students_jar(basename(path))]:
             notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
-        return SubmissionTasks(unit_tests, visible_tests, cases, tuple(notes))
+        return SubmissionTasks(
+            unit_tests, visible_tests, cases, tuple(notes), (*own.replaced, *own.needed_tests)
+        )
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[ProgramOutcome]]:
         """Run the tasks of a submission, and return the result that counts for each."""
@@ -175,16 +187,16 @@ class Requests:
     def _run_task(self, task: Task) -> Rounds[ProgramOutcome]:
         if task.complete:
             return run_cases(task, task.complete)
-        return UnitRunner(self._environment, self._policy, self._starter).run(task)
+        return UnitRunner(self._assignment, self._environment, self._policy).run(task)
 
-    def _select_own_files(self, contents: Contents) -> _OwnFiles:
+    def _select_own_files(self, contents: Contents, preferred: Collection[str]) -> _OwnFiles:
         if not contents.sources:
             raise NoProgram(contents.trouble)
-        own = self._select_own_sources(contents.sources)
+        own = self._select_own_sources(contents.sources, preferred)
         if not own.sources:
             raise NoProgram(self._describe_no_program(contents.sources, own.replaced))
         for name, content in contents.data.items():
-            if name not in self.fixed_data:
+            if name not in self.fixed_data or name in preferred:
                 own.data[name] = content
             elif content != self.fixed_data[name]:
                 own.replaced.append(name)
@@ -192,16 +204,23 @@ class Requests:
         own.data = omit_files(own.data, own.clashing)
         return own
 
-    def _select_own_sources(self, sources: Mapping[str, str]) -> _OwnFiles:
+    def _select_own_sources(self, sources: Mapping[str, str], preferred: Collection[str]) -> _OwnFiles:
         """Leave out tests, and copies of the classes that the assignment locks."""
         own = _OwnFiles()
         own_tests = {}
         locked = self._locked_fingerprints.keys()
         for name, text in sources.items():
-            if copied_classes := read_declarations(text).names() & locked:
+            if name in preferred and name not in self._unit_tests:
+                own.sources[name] = text
+            elif copied_classes := read_declarations(text).names() & locked:
                 originals = {self._locked_fingerprints[copied] for copied in copied_classes}
                 if originals != {fingerprint(text)}:
                     own.replaced.append(name)
+            elif not all(
+                may_replace(self._fallback[each], text)
+                for each in self._fallback.keys() & list_classes([text])
+            ):
+                own.replaced.append(name)
             elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
                 own.notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
             elif not self._is_students_test(name, text):
@@ -210,13 +229,13 @@ class Requests:
                 own_tests[name] = text
         if own_tests:
             identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
-            if used := find_used(own_tests, identifiers):
-                remedy = "move what other classes need out of it"
-                own.notes.append(f"{abbreviate(used)} ignored as a test: {remedy}")
+            own.needed_tests = find_used(own_tests, identifiers)
         return own
 
     def _describe_own_files(self, own: _OwnFiles, runners: Collection[str]) -> Iterator[str]:
         yield from own.notes
+        if own.needed_tests:
+            yield f"{abbreviate(own.needed_tests)} ignored as a test: move what other classes need out of it"
         if runners:
             yield f"{abbreviate(sorted(runners))} ignored: it names a test class, and no test needs it"
         if own.replaced:
@@ -273,7 +292,17 @@ class Requests:
     ) -> dict[str, Content]:
         """Return the assignment's sources and data for a submission that has these sources and files."""
         supplied: dict[str, Content] = dict(self._provided)
-        supplied |= {source.name: source.text for source in self._select_fallback(sources)}
+        stand_ins = (
+            {each.name: each.text for each in self._stand_ins.select(sources)} if self._stand_ins else {}
+        )
+        supplied |= stand_ins | {
+            each.name: each.text for each in self._select_fallback({**sources, **stand_ins})
+        }
+        if overridden := list_classes(sources.values()) & self._locked_fingerprints.keys():
+            locked = self._assignment.locked
+            supplied = omit_files(
+                supplied, {each.name for each in locked if overridden & list_classes([each.text])}
+            )
         aliases: dict[str, Content] = {}
         for file, content in self._data:
             if files.keys().isdisjoint(file.paths):
@@ -291,7 +320,11 @@ class Requests:
         candidates = [each for each in fallback if each.path in locked or each.types.isdisjoint(declared)]
         if not candidates:
             return []
-        return find_reachable(candidates, self._test_words | collect_words(sources.values()))
+        # A driver may be the only user of an interface.
+        interfaces = (each.types for each in candidates if each.reason is FileReason.PROJECT_INTERFACE)
+        return find_reachable(
+            candidates, self._test_words.union(collect_words(sources.values()), *interfaces)
+        )
 
     def _fit_aliases(self, aliases: dict[str, Content], file_count: int) -> dict[str, Content]:
         """Return the data files' further paths; if all are too many, those in folders that the tests name."""
@@ -341,11 +374,15 @@ class Requests:
         guarded = omit_files(tests, paths)
         writable = omit_files(tests, guarded)
         secret = tuple(sorted(self._secret_in_units.intersection(guarded)))
+        # The marker also unlocks a folder that the tests list, without which its writable files are left out.
+        folders = {*self._assignment.output_folders, *map(dirname, writable)} - {""}
+        markers = {f"{folder}/{EMPTY_FOLDER}": "" for folder in sorted(folders)}
+        files = omit_files(files, find_clashing(files, markers)) if markers else files
         unit_tests = UnitTestsAsked(
-            files=guarded,
+            files=guarded | markers,
             junit=tuple(unit.junit_jars),
             limits_per_invocation=unit.limits_per_invocation,
-            secret_files=secret if secret or self._overrules_worker else UNSET,
+            secret_files=secret if self._assignment.data else UNSET,  # else a worker would guess them
         )
         request = replace(
             self._unit_common, files=files | writable, unit_tests=self._policy.apply(unit_tests)

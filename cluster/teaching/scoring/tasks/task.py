@@ -91,12 +91,14 @@ class SubmissionTasks:
         visible_tests: the same without the hidden tests. Empty if none is hidden.
         cases: the input/output tests.
         notes: remarks on the submitted files that do not count.
+        ignored: the names of those among them that could change a result.
     """
 
     unit_tests: Sequence[Task]
     visible_tests: Sequence[Task]
     cases: Sequence[Task]
     notes: tuple[str, ...]
+    ignored: tuple[str, ...] = ()
 
     def list_all(self) -> list[Task]:
         """Return the tasks in the order in which scoring expects their results."""

@@ -5,6 +5,7 @@
 | `Task.key` | a result without runs: that of unit tests, or of a program that did not compile |
 | one of `Task.keys` | the run of one input/output test, so that a changed test reruns no other |
 | `Task.uses_key` | the uses of APIs, which all those runs share |
+| all of these together | the result of a job that watches files, whose uses belong to no single test |
 
 An inconclusive verdict is never cached, so the next grading tries again.
 """
@@ -18,7 +19,7 @@ from msgspec.structs import replace
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, truncate
 from cluster.teaching.scoring.tasks.result_cache import Kept
-from cluster.teaching.scoring.tasks.task import Task
+from cluster.teaching.scoring.tasks.task import Task, hash_json
 
 
 def look_up_result(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> ProgramOutcome | list[int]:
@@ -27,6 +28,8 @@ def look_up_result(task: Task, kept: Kept, fresh: Mapping[int, CaseResult]) -> P
     Args:
         fresh: runs that were just computed, and may be of a kind that is not kept.
     """
+    if task.request.watch_files:
+        return kept.get(_hash_whole(task)) or list(range(len(task.tests)))
     whole = kept.get(task.key)
     if not task.tests:
         return [] if whole is None else whole
@@ -52,6 +55,12 @@ def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept
         result = task.review(wanted, result)
     result = truncate(result, keeps_output=task.keeps_output)
     fresh = dict(zip(wanted, result.runs, strict=False))
+    if task.request.watch_files:
+        result = _fill_runs(task, result, fresh)
+        verdicts = [each.verdict for each in result.runs] + [each.verdict for each in result.unit_tests]
+        if INCONCLUSIVE.isdisjoint([result.verdict, *verdicts]):
+            kept.put(_hash_whole(task), result)
+        return result
     if not result.runs and INCONCLUSIVE.isdisjoint(
         [result.verdict, *(test.verdict for test in result.unit_tests)]
     ):
@@ -68,6 +77,10 @@ def store_result(task: Task, wanted: Sequence[int], result: ProgramOutcome, kept
         return replace(known, compilation=result.compilation)
     cached = {at: each for at, key in enumerate(task.keys) if (each := _look_up_run(kept, key))}
     return _fill_runs(task, result, cached | fresh)
+
+
+def _hash_whole(task: Task) -> str:
+    return hash_json([task.key, *task.keys])
 
 
 def _look_up_run(kept: Kept, key: str) -> CaseResult | None:

@@ -8,18 +8,21 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
 from cluster.api.schemas import RunRequest
-from cluster.teaching.scoring.model.assignment import Environment
+from cluster.source.wrapped_source import LINE_END
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
 from cluster.teaching.scoring.points import protection
 from cluster.teaching.scoring.points.java_names import collect_types
-from cluster.teaching.scoring.points.responses import ProgramOutcome
+from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
-from cluster.teaching.scoring.tasks.starter_code import StarterCode
 from cluster.teaching.scoring.tasks.task import Task, hash_json, select_sources
+from cluster.wire.jobs import OTHER_PLACES_MAX, UnverifiedKind
 
 _REVISION = 2
 """Part of the key of unit tests' results. Raise it when cached results must not count any more."""
@@ -34,9 +37,9 @@ def hash_unit_tests(environment: Environment, request: RunRequest) -> str:
 class UnitRunner:
     """Runs tasks under one policy."""
 
+    _assignment: Assignment
     _environment: Environment
     _policy: protection.Policy
-    _starter: StarterCode
 
     def run(self, task: Task) -> Rounds[ProgramOutcome]:
         """Return the result that counts. A task without unit tests runs as it is."""
@@ -55,8 +58,10 @@ class UnitRunner:
         if not result.unverified:
             return result
         sources = select_sources(task.request.files)
-        reasons = self._starter.mark(sources, result.unverified, has_errors=result.has_compile_errors)
-        return replace(result, unverified=reasons)
+        starter = self._assignment.select(Role.STUDENT, Role.FALLBACK)
+        given = {"".join(line.split()) for source in starter for line in LINE_END.split(source.text)} - {""}
+        reasons = (replace(each, is_starter=_is_given(each, sources, given)) for each in result.unverified)
+        return replace(result, unverified=tuple(reasons))
 
     def _run_with_names(self, task: Task) -> Rounds[ProgramOutcome]:
         """Run a task. If its classes clash with others, run it again with the students' classes named."""
@@ -75,3 +80,11 @@ class UnitRunner:
 
     def _vary(self, task: Task, request: RunRequest) -> Task:
         return attrs.evolve(task, request=request, key=hash_unit_tests(self._environment, request))
+
+
+def _is_given(reason: Reason, sources: Mapping[str, str], given: set[str]) -> bool:
+    """Whether each use of an API is on a line that the starter code has too, apart from white space."""
+    if reason.kind != UnverifiedKind.API or len(reason.others) >= OTHER_PLACES_MAX:
+        return False
+    lines = (LINE_END.split(sources.get(each.file, ""))[each.line - 1 : each.line] for each in reason.places)
+    return all("".join("".join(line).split()) in given for line in lines)

@@ -5,8 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 from xml.etree import ElementTree
 
-import pytest
-
 from cluster.client import Client
 from cluster.teaching.scoring.feedback import junit_xml
 from tests.support.folders import made
@@ -56,19 +54,6 @@ def test_unit_tests_and_inputs_may_stand_side_by_side(url: str, course: Path) ->
         ("", "1", "ok"),
     ]
     assert (found["ann"].points, found["bo"].points) == (3, 1)
-
-
-@pytest.mark.parametrize(("own", "changed"), [(TEST, ()), (TEST.replace("pays", "owes"), ("BankTest.java",))])
-def test_a_namesake_in_another_module_is_no_changed_test(url, tmp_path, own, changed):
-    task = made(tmp_path / "task", **{"BankTest.java": TEST})
-    files = {
-        "ann/week2/src/main/java/Bank.java": "class Bank { }",
-        "ann/week2/src/test/java/BankTest.java": own,
-        "ann/week1/src/test/java/BankTest.java": TEST.replace("pays", "opens"),
-        "bo/Bank.java": "class Bank { }",
-    }
-    grades = {grade.name: grade for grade in Client(url).grade(task, made(tmp_path / "class", **files))}
-    assert grades["ann"].changed_tests == changed
 
 
 def test_submissions_start_beside_the_baseline_and_no_job_runs_twice(url, gateway, tmp_path, monkeypatch):

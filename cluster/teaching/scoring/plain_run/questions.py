@@ -1,0 +1,108 @@
+"""Asks the teacher about a restriction that costs points, and reads the answers.
+
+An answer is an entry of `confirmed`, such as `may read data/x.txt` or `ann: may not use reflection`. An
+answer for one student takes precedence over an answer for all.
+"""
+
+from __future__ import annotations
+
+import re
+
+import attrs
+from msgspec import UNSET
+
+from cluster.api.protection import EQUALS
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, Evidence, confirm
+from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.model.submission import Submission
+from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
+from cluster.teaching.scoring.points.gate import is_answered_for
+
+_ANSWER = re.compile(
+    rf"(?:\A|: )(?P<answer>may (?P<refusal>not )?(?P<kind>{'|'.join(Kind)}) (?P<subject>.+))"
+)
+
+_VIOLATIONS = frozenset({Kind.API, Kind.CLASS, Kind.NAMESAKE})
+"""The kinds that `on_forbidden` decides for all students."""
+
+_WORDING = {
+    Kind.API: ("they use {}, which protected tests forbid", "Allow it, although it can reach the tests"),
+    Kind.CLASS: ("they use your class {}, which seems to belong to the tests", "Let them use all of it"),
+    Kind.NAMESAKE: ("they declare their own {}, which the tests do not get", "Give the tests their version"),
+    Kind.READ: ("they need {}, which programs can't read", "Let them read it, even if it has the answers"),
+    Kind.WRITE: ("they need to change {} or its folder, which is read-only", "Let them read and change it"),
+    Kind.OWN: ("their version of {} is not used", "Use their version, although the tests may rely on it"),
+    Kind.LACK: ("they lack {}, which students seem to write", "Give them the assignment's version"),
+}
+"""For each kind, the cause of its doubt and the meaning of the answer that allows it."""
+
+_UNEQUAL = "their result passes as equal to an expected value that denies it, which protected tests forbid"
+_UNEXPLAINED = "they get more points without protection, and no single restriction explains that"
+
+UNPROTECTED = Answer("Grade without protection, although results can then be forged", {"unprotected": True})
+
+
+@attrs.frozen
+class Decisions:
+    """The teacher's answers for one submission.
+
+    Attributes:
+        revoked: the restrictions that are refused for this student, even if a setting lifts them for all.
+        refuses_violations: the assignment has `on_forbidden`.
+    """
+
+    allowed: frozenset[Restriction] = frozenset()
+    refused: frozenset[Restriction] = frozenset()
+    revoked: frozenset[Restriction] = frozenset()
+    refuses_violations: bool = False
+
+    def refuses(self, restriction: Restriction) -> bool:
+        """Whether the submission keeps the points that it has with this restriction."""
+        # A program that may change a file can read it too.
+        if restriction.kind is Kind.WRITE and restriction._replace(kind=Kind.READ) in self.refused:
+            return True
+        return restriction in self.refused or (self.refuses_violations and restriction.kind in _VIOLATIONS)
+
+
+def read_decisions(submission: Submission, settings: Settings) -> Decisions:
+    """Return the answers that apply to a submission."""
+    for_all: dict[Restriction, bool] = {}
+    personal: dict[Restriction, bool] = {}
+    for found in {each["answer"]: each for each in map(_ANSWER.search, settings.confirmed) if each}.values():
+        restriction = Restriction(Kind(found["kind"]), found["subject"])
+        # Of two contradicting answers, the refusal counts.
+        if found["answer"] in settings.confirmed:
+            for_all[restriction] = for_all.get(restriction, True) and not found["refusal"]
+        if is_answered_for(submission, found["answer"], settings):
+            personal[restriction] = personal.get(restriction, True) and not found["refusal"]
+    answers = for_all | personal
+    return Decisions(
+        allowed=frozenset(each for each in answers if answers[each]),
+        refused=frozenset(each for each in answers if not answers[each]),
+        revoked=frozenset(each for each in personal if not personal[each]),
+        refuses_violations=settings.on_forbidden is not UNSET,
+    )
+
+
+def doubt_difference(difference: Difference) -> Doubt:
+    """Return the doubt about one student. Its cause is the same for all whom the restriction costs points."""
+    kind, subject = difference.restriction
+    evidence = Evidence(
+        points=difference.points,
+        other_points=difference.other_points,
+        points_max=difference.points_max,
+        lines=difference.lines,
+    )
+    keep = confirm(
+        f"may not {kind} {subject}", "Use your version" if kind is Kind.OWN else "Keep the lower points"
+    )
+    if kind is Kind.OTHER:
+        return Doubt(_UNEXPLAINED, (UNPROTECTED, keep), code=codes.RESTRICTION, evidence=(evidence,))
+    cause, meaning = _WORDING[kind]
+    permission = f"may {kind} {subject}"
+    allow = confirm(permission, meaning)
+    if key := {Kind.API: "protected", Kind.CLASS: "trusted"}.get(kind):
+        allow = Answer(meaning, {key: [subject]}, permission)
+    cause = _UNEQUAL if subject == EQUALS else cause.format(subject)
+    return Doubt(cause, (allow, keep), code=codes.RESTRICTION, evidence=(evidence,))

@@ -1,0 +1,40 @@
+"""The doubt about a restriction, and the teacher's answers to it."""
+
+import pytest
+
+from cluster.teaching.scoring.model.settings import Settings
+from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.scoring.plain_run.questions import doubt_difference, read_decisions
+from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
+
+FILE = Restriction(Kind.READ, "data/a b.txt")
+
+
+def decide(student, *confirmed, **settings):
+    return read_decisions(Submission(Student(student), ()), Settings(confirmed=confirmed, **settings))
+
+
+@pytest.mark.parametrize("kind", sorted(set(Kind) - {Kind.OTHER}))
+def test_each_answer_can_be_given_for_one_student(kind):
+    restriction = Restriction(kind, "shop.Cart")
+    allow, keep = doubt_difference(Difference(restriction, (), 0, 1, 1)).answers
+    answers = (f"ann: {allow.subject}", f"bo: {keep.subject}")
+    ann, bo, cy = (decide(name, *answers) for name in ("ann", "bo", "cy"))
+    assert [restriction in each.allowed for each in (ann, bo, cy)] == [True, False, False]
+    assert [each.refuses(restriction) for each in (ann, bo, cy)] == [False, True, False]
+
+
+def test_an_answer_for_one_student_precedes_that_for_all():
+    assert decide("ann", "may not read data/a b.txt", "ann: may read data/a b.txt").allowed == {FILE}
+    assert decide("ann", "may read data/a b.txt", "ann: may not read data/a b.txt").revoked == {FILE}
+    assert decide("bo", "may read data/a b.txt", "ann: may not read data/a b.txt").allowed == {FILE}
+
+
+def test_contradicting_answers_allow_nothing():
+    assert not decide("ann", "may read data/a b.txt", "may not read data/a b.txt").allowed
+
+
+def test_on_forbidden_decides_about_violations_and_not_about_files():
+    decisions = decide("ann", on_forbidden="stub")
+    assert decisions.refuses(Restriction(Kind.API, "reflection"))
+    assert not decisions.refuses(FILE)
