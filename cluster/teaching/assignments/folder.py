@@ -22,7 +22,7 @@ from cluster.projects.named_paths import check_named_path
 from cluster.projects.recognition import read_layout
 from cluster.projects.skipped_paths import describe_skipped_paths
 from cluster.source.declarations import has_entry_point, read_declarations
-from cluster.source.java_text import DESCRIPTORS, ENDING, expected_path, find_imports, fingerprint
+from cluster.source.java_text import DESCRIPTORS, ENDING, expected_path, find_imports
 from cluster.source.junit_source import declares_tests, find_tests
 from cluster.teaching.assignments.cases import (
     CaseReader,
@@ -37,9 +37,17 @@ from cluster.teaching.assignments.listed_files import settle_overlaps
 from cluster.teaching.assignments.packages.files import list_files
 from cluster.teaching.assignments.packages.formats import is_package, read_package
 from cluster.teaching.assignments.packages.overrides import read_overrides
-from cluster.teaching.scoring.files.contents import contents_of, is_valid_path
+from cluster.teaching.assignments.roles import decide_roles
+from cluster.teaching.scoring.files.contents import is_valid_path
 from cluster.teaching.scoring.files.encodings import doubt_teachers_encoding
-from cluster.teaching.scoring.files.trees import entry_of, is_archive, tree_of
+from cluster.teaching.scoring.files.trees import (
+    entry_of,
+    is_archive,
+    tree_of,
+    whole_tree_of,
+    without_generated,
+)
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import (
     Assignment,
     Case,
@@ -50,7 +58,7 @@ from cluster.teaching.scoring.model.assignment import (
     SourceFile,
 )
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice
-from cluster.teaching.scoring.model.file_reasons import FileReason
+from cluster.teaching.scoring.model.file_reasons import STAND_INS, FileReason
 from cluster.teaching.scoring.model.files import Entry, Unreadable
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import FILE, Settings, find_settings_file, read_settings
@@ -63,7 +71,6 @@ from cluster.teaching.scoring.parts.faulty.folder import (
 )
 from cluster.teaching.scoring.points.arguments import suggest_own_arguments
 from cluster.teaching.scoring.points.java_names import collect_literals
-from cluster.teaching.scoring.points.source_roles import infer_role
 from cluster.text_files import json_of, text_of
 
 __all__ = ["Assignment", "read_assignment", "read_stated_settings"]
@@ -104,13 +111,14 @@ def read_assignment(
     if not folder.is_dir():
         raise ConfigError(f"{folder}: there is no such folder; an assignment is a folder with tests")
     try:
-        files = tree_of(folder, apart, links=True)
+        tree = whole_tree_of(folder, apart, links=True)
+        files = without_generated(tree)
         try:
-            assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS).read()
+            assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS).read(shown)
         except _NoTests:  # the starter project may be the only one
-            assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS - _STARTER_FOLDERS).read()
+            assignment = _Parser(folder, files, apart, _RESERVED_FOLDERS - _STARTER_FOLDERS).read(shown)
         assignment = assignment.with_warnings(*doubt_teachers_encoding(assignment, files))
-        return place_data(assignment, shown)
+        return place_data(assignment, shown, tree)
     except Unreadable as error:
         raise ConfigError(str(error)) from error
 
@@ -165,11 +173,14 @@ class _Parser:
         self._modules = self._layout.modules if len(self._layout.modules) > 1 else ()
         self._has_test_root = any(path.startswith(self._layout.test_roots) for path in self._remaining)
 
-    def read(self) -> Assignment:
+    def read(self, shown: Collection[str]) -> Assignment:
         layout = self._layout
         unread = check_unread(self._remaining)
         copy = Answer("Copy the files there, or list the paths under `leave_out`")
-        unread += (Doubt(cause, (copy,)) for cause in describe_skipped_paths(self._folder, self._is_wanted))
+        unread += (
+            Doubt(cause, (copy,), code=codes.UNREAD_FILES)
+            for cause in describe_skipped_paths(self._folder, self._is_wanted)
+        )
         unread += self._doubt_nested_solution()
         sources = self._take_sources()
         faulty, ignored = read_versions(self._faulty, self._solution, self._settings, self._error)
@@ -186,9 +197,7 @@ class _Parser:
         has_other_tests = has_tests or bool(faulty or classroom.cases)
         cases = self._take_cases(literals, has_tests=has_tests, has_other_tests=has_other_tests)
         cases = classroom.add_cases(cases)
-        if not cases and not has_tests and faulty:
-            sources = tuple(map(_provide, sources))
-        elif not cases and not has_tests:
+        if not (cases or has_tests or faulty):
             raise _NoTests(
                 f"{self._folder}: has no tests: neither a class with JUnit's tests, nor an input with its "
                 "output such as 1.in and 1.out",
@@ -197,7 +206,6 @@ class _Parser:
                 *(each if isinstance(each, str) else each.cause for each in (*unread, *classroom.warnings)),
                 *(["add such files for the course's tests"] if classroom.warnings else []),
             )
-        self._check_unique(sources)
         # Only now are the inputs known, which may name a document, as the solution may.
         spelled = NamedPaths.in_code(self._read_solution(), (), list_input_words(cases)).spelled
         for file in [
@@ -206,7 +214,7 @@ class _Parser:
             self._roles.remove(file)
             self._remaining[file.path] = entries[file.path]
         data = tuple(self._take_data(named))
-        return Assignment(
+        assignment = Assignment(
             self._settings.title or composed(self._folder.resolve().name),
             self._settings,
             layout.name,
@@ -217,7 +225,6 @@ class _Parser:
             build_files=tuple(str(self._folder / name) for name in layout.build_files),
             folder=str(self._folder),
             java_release=layout.java_release or classroom.java_release,
-            source_root=self._find_source_root(sources, literals, named),
             modules=self._modules,
             checker=self._checker,
             interactor=self._interactor,
@@ -227,6 +234,11 @@ class _Parser:
             faulty=faulty,
             scheme=classroom.scheme,
         )
+        assignment = decide_roles(assignment, shown)
+        self._check_unique(assignment.sources)
+        return attrs.evolve(
+            assignment, source_root=self._find_source_root(assignment.sources, literals, named)
+        )
 
     def _doubt_nested_solution(self) -> Iterator[Doubt]:
         """The sources of a folder `solution` are ignored unless it is their package."""
@@ -235,7 +247,11 @@ class _Parser:
             if found and "solution" not in read_declarations(file.read_source()).package.split("."):
                 take = Answer("it is the solution", {"solution": found[1]})
                 drop = Answer("it is not", {"leave_out": [found[1]]})
-                yield Doubt(f"{found[1]} is ignored, because it is not at the top", (take, drop))
+                yield Doubt(
+                    f"{found[1]} is ignored, because it is not at the top",
+                    (take, drop),
+                    code=codes.UNREAD_FILES,
+                )
 
     def _suggest_tests(self) -> str:
         """Offer `inputs` only if the solution can do with one file for each test."""
@@ -306,19 +322,14 @@ class _Parser:
             source.text for source in sources if not (source.in_main and self._has_test_root)
         )
         test_classes = {test.test_class.rpartition(".")[2].partition("$")[0] for test in declared}
-        modules = dict.fromkeys(self._modules, ())
-        solved = contents_of(self._solution, modules=modules).sources.values()
-        solution = {name: fingerprint(text) for text in solved for name in read_declarations(text).types}
         for at, source in enumerate(sources):
             # A test class may only inherit its tests.
             if source.reason is not FileReason.IN_SETTINGS and source.types & test_classes:
                 sources[at] = source.with_role(Role.TEST, FileReason.NONE)
-            elif source.role is Role.UNDECIDED:
-                sources[at] = infer_role(source, test_classes, solution, self._layout.name)
         return tuple(sources)
 
     def _check_unique(self, sources: Sequence[SourceFile]) -> None:
-        used = [source for source in sources if source.role is not Role.STUDENT]
+        used = [each for each in sources if each.role is not Role.STUDENT or each.reason in STAND_INS]
         counts = Counter((source.module, source.name) for source in used)
         if duplicates := [source.path for source in used if counts[source.module, source.name] > 1]:
             raise ConfigError(
@@ -339,7 +350,7 @@ class _Parser:
     ) -> str:
         """Return the folder of the students' sources if a string names it: a test may read them."""
         layout = self._layout
-        own = (each for each in sources if each.role in {Role.STUDENT, Role.UNDECIDED, Role.FALLBACK})
+        own = (each for each in sources if each.in_main or each.role in {Role.STUDENT, Role.FALLBACK})
         roots = [each.path.removesuffix(each.name) for each in own if each.path.endswith(each.name)]
         if not roots and not layout.main_roots:
             roots = _guess_source_roots(sources, {*literals} - {each.path for each in sources})
@@ -463,7 +474,6 @@ class _Parser:
         self._roles += [
             FileRole(path, Role.IGNORED, FileReason.NOT_RUN_BY_CLASSROOM) for path in sorted(others)
         ]
-        classroom.warnings.append(f"{scheme.file} does not run {abbreviate(sorted(others))}")
         return tuple(each for each in sources if each.path not in others)
 
     def _take_cases(
@@ -522,13 +532,6 @@ def _guess_source_roots(sources: Iterable[SourceFile], literals: Iterable[str]) 
         roots.append(folder.removesuffix(package))
     # `Path.of("src", "Kiln.java")` has the folders in strings of their own.
     return [*roots, "src/main/java/", "src/"] if paths else []
-
-
-def _provide(source: SourceFile) -> SourceFile:
-    """Settle the role of a source where students write only tests, so that no submission's version is run."""
-    if source.role is Role.UNDECIDED:
-        source = source.with_role(Role.PROVIDED, FileReason.ONLY_TESTS_WRITTEN)
-    return attrs.evolve(source, inferred=False)
 
 
 def _explain_near_tests(sources: Iterable[SourceFile], ignored: Sequence[str]) -> Iterator[str]:

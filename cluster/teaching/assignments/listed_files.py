@@ -10,6 +10,7 @@ import attrs
 import msgspec
 
 from cluster.formatting import abbreviate
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm
 from cluster.teaching.scoring.model.paths import composed, matches_pattern, normalize_path
 from cluster.teaching.scoring.model.settings import FILE, Settings
@@ -47,8 +48,9 @@ def settle_overlaps(settings: Settings, paths: Collection[str], warnings: list[N
             if not is_decided and (shared := (entry.paths & other.paths) - spared):
                 names = abbreviate(sorted(shared))
                 cause = f"{FILE}: {names} is under both `provided_files` and `student_files`"
-                provided = confirm(f"provided {min(shared)}", "it is provided")
-                warnings.append(Doubt(cause, (provided, Answer("remove it from `provided_files`"))))
+                provided = confirm(f"provided {min(shared)}", "It is provided")
+                remove = Answer("Students write it: remove it from `provided_files`")
+                warnings.append(Doubt(cause, (provided, remove), code=codes.UNCLEAR_ROLE))
     return msgspec.structs.replace(settings, provided_files=tuple(dict.fromkeys(texts)))
 
 

@@ -11,11 +11,11 @@ from cluster.api.protection import GUARDED, is_covered
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
 from cluster.source.usage import find_named_classes
-from cluster.teaching.scoring.model.assignment import Role
+from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import list_doubts
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
-from cluster.teaching.scoring.points.java_names import strip_package
+from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.points.java_names import collect_literals, strip_package
 from cluster.teaching.scoring.points.protection import Policy, guard_classes, list_students_classes
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.trusted_classes import (
@@ -93,6 +93,20 @@ def _guard(rubric: Rubric, stand_in: str) -> Rubric:
     return attrs.evolve(rubric, warnings=(*rubric.warnings, note))
 
 
+def _list_replaceable_values(assignment: Assignment) -> Iterator[str]:
+    """Yield the paths of the starter files from which the tests seem to take values."""
+    for source in assignment.select(Role.STUDENT):
+        is_unfinished = "TODO" in source.text or "UnsupportedOperationException" in source.text
+        is_given = source.inferred and source.reason is FileReason.BY_SUBMISSIONS and not is_unfinished
+        if is_given and may_have_answers(assignment, source.types):
+            yield source.path
+    named = {text.rpartition("/")[2] for text in collect_literals(assignment.tests.values())}
+    for file in assignment.data:
+        is_students = matches_pattern(file.project_path, assignment.settings.student_files)
+        if assignment.can_replace(file) and not is_students and file.path.rpartition("/")[2] in named:
+            yield file.project_path
+
+
 def _make_strict(rubric: Rubric) -> Rubric:
     assignment = rubric.assignment
     policy = rubric.policy
@@ -109,9 +123,7 @@ def _make_strict(rubric: Rubric) -> Rubric:
             or (source.reason is not FileReason.USED_BY_SOLUTION and may_have_answers(assignment, names))
         )
     ]
-    given = list_given_sources(assignment)
-    exposed += [source.path for source in given if may_have_answers(assignment, source.types)]
-    exposed += [file.project_path for file in list_given_data(assignment)]
+    exposed += _list_replaceable_values(assignment)
     settings = replace(assignment.settings, strict=True, trusted=tuple(sorted(trusted | policy.trusted)))
     assignment = attrs.evolve(assignment, settings=settings)
     own = list_students_classes(assignment, ())

@@ -405,14 +405,6 @@ PROBLEMS = {
         program(f'{PRINT}(2 * {READ}.nextInt()); Files.writeString(Path.of("plan.txt"), "hot");'),
         "solved",
     ),
-    "starter code that all change": Problem(
-        "provided_files",
-        "is it provided, or do students write it",
-        {"KilnTest.java": HEATS, "Price.java": PRICE},
-        UNIT_PRICE,
-        "solved",
-        beside={"export/ann/Price.java": OTHER_PRICE, "export/bo/Price.java": OTHER_PRICE},
-    ),
     "starter code that a student extends": Problem(
         "confirmed",
         "depend on a change of Price.java",

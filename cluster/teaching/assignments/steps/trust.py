@@ -1,6 +1,6 @@
 """Completes the settings of protection, so that the teacher needs none.
 
-The result has `strict`, `protected`, `trusted` and `provided_files` as a teacher could have written them.
+The result has `strict`, `protected` and `trusted` as a teacher could have written them.
 Later steps and stored exercises therefore need no solution.
 """
 
@@ -17,34 +17,29 @@ from cluster.api.protection import is_covered
 from cluster.errors import ConfigError
 from cluster.formatting import abbreviate
 from cluster.source.declarations import list_classes
-from cluster.source.java_text import fingerprint
 from cluster.source.lexer import strip_code
-from cluster.source.tested_files import may_read_files
 from cluster.teaching.scoring.files.contents import contents_of
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.points.given_files import list_given_data, list_given_sources
 from cluster.teaching.scoring.points.helper_classes import select_helpers, select_students_code
-from cluster.teaching.scoring.points.java_names import collect_types, list_test_names
-from cluster.teaching.scoring.points.source_roles import Survey, find_test_words
+from cluster.teaching.scoring.points.java_names import collect_types
+from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words, looks_unfinished
 from cluster.teaching.scoring.points.trusted_classes import (
     infer_trusted,
     is_named_like_reference,
     may_have_answers,
     may_open_tests,
 )
-from cluster.teaching.scoring.points.weak_tests import list_open_expectations
 from cluster.teaching.scoring.tasks.jar_access import withhold_jars
 from cluster.teaching.scoring.tasks.visible_part import find_shown
 
 _SUPERCLASS = re.compile(r"(?<![?\s])\s++extends\s++(?>\w++\.)*+([\w$]++)")
 
 
-def protect(assignment: Assignment, survey: Survey) -> Assignment:
+def protect(assignment: Assignment) -> Assignment:
     """Return the assignment with the inferred settings, and with the doubts about them.
-
-    The `survey` of the submissions can only raise a doubt.
 
     Raises:
         ConfigError: `trusted` is ambiguous.
@@ -54,12 +49,6 @@ def protect(assignment: Assignment, survey: Survey) -> Assignment:
         return assignment
     modules = dict.fromkeys(assignment.modules, ())
     solution = contents_of(assignment.solution, modules=modules).sources.values()
-    if assignment.tests and assignment.is_exercise:
-        assignment = (
-            _lock(assignment, solution) if solution else assignment.with_warnings(*_doubt_roles(assignment))
-        )
-    elif assignment.tests and assignment.data:
-        assignment = _supply_readers(assignment)
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     trusted = infer_trusted(assignment, solution, find_shown(assignment))
     others = list_classes(source.text for source in supplied) - trusted
@@ -77,69 +66,37 @@ def protect(assignment: Assignment, survey: Survey) -> Assignment:
     assignment = attrs.evolve(assignment, settings=settings)
     allowed = () if isinstance(stated.protected, bool) else stated.protected
     assignment = withhold_jars(assignment, solution, {*stated.trusted, *allowed})
-    return assignment.with_warnings(*_doubt_classes(assignment, solution, stated.trusted, survey))
-
-
-def _lock(assignment: Assignment, solution: Collection[str]) -> Assignment:
-    """Make the given files of an exercise provided, unless its starter code is the solution."""
-    starter = {fingerprint(source.text) for source in assignment.sources}
-    if starter.issuperset(map(fingerprint, solution)):
+    if not assignment.tests:
         return assignment
-    given = list_given_sources(assignment)
-    sources = tuple(
-        attrs.evolve(source.with_role(Role.PROVIDED, FileReason.UNCHANGED_BY_SOLUTION), inferred=False)
-        if source in given
-        else source
-        for source in assignment.sources
-    )
-    paths = [*(source.path for source in given), *(file.project_path for file in list_given_data(assignment))]
-    provided = (*assignment.settings.provided_files, *map(glob.escape, paths))
-    return attrs.evolve(
-        assignment, sources=sources, settings=replace(assignment.settings, provided_files=provided)
-    )
+    starter = _doubt_starter(assignment) if assignment.is_exercise and not solution else ()
+    return assignment.with_warnings(*starter, *_doubt_classes(assignment, solution, stated.trusted))
 
 
-def _supply_readers(assignment: Assignment) -> Assignment:
-    """Make the given classes that read files overridable, so that an unchanged copy is not the program's.
-
-    Otherwise programs would get the expected values that the tests read through such a class.
-    """
-    given = [each for each in list_given_sources(assignment) if each.role is Role.STUDENT]
-    readers = [each for each in given if may_read_files([each.text])]
-    sources = tuple(
-        each.with_role(Role.FALLBACK, FileReason.READS_FILES_FOR_TESTS) if each in readers else each
-        for each in assignment.sources
-    )
-    return attrs.evolve(assignment, sources=sources)
-
-
-def _doubt_roles(assignment: Assignment) -> Iterator[Doubt]:
-    """Ask for the role of each file from which the tests of an exercise without a solution take values."""
-    sources = list_given_sources(assignment)
-    tests = assignment.list_types(Role.TEST)
-    is_named_after_class = any(
-        tests.intersection(list_test_names(word)) for word in find_test_words(assignment)
-    )
-    if not is_named_after_class and len(sources) == len(assignment.select(Role.STUDENT)):
-        sources = []  # students would have nothing else to write
-    paths = {each.path: not each.in_main for each in sources if may_have_answers(assignment, each.types)}
-    paths |= {file.project_path: False for file in list_given_data(assignment)}
-    for path, can_hide in paths.items():
-        names = [glob.escape(path)]
+def _doubt_starter(assignment: Assignment) -> Iterator[Doubt]:
+    """Ask before an exercise without a solution shows a class that may have the tests' values."""
+    starter = assignment.select(Role.STUDENT)
+    unknown = [each for each in starter if each.reason is FileReason.STARTER_CODE and not each.in_main]
+    tested = find_reachable(unknown, find_test_words(assignment))
+    suspects = [
+        each
+        for each in tested
+        if not looks_unfinished(each.text) and may_have_answers(assignment, each.types)
+    ]
+    for source in suspects if len(tested) < len(starter) or len(suspects) < len(tested) else ():
+        names = [glob.escape(source.path)]
         answers = (
-            *([Answer("only the tests use it", {"test_files": names})] if can_hide else ()),
-            Answer("students get it, and must not change it", {"provided_files": names}),
-            Answer("students write it", {"student_files": names}),
+            Answer("Only the tests use it", {"test_files": names}),
+            Answer("Students get it, and must not change it", {"provided_files": names}),
+            Answer("Students write it", {"student_files": names}),
         )
-        yield Doubt(f"the tests take values from {path}, which a submission can replace", answers)
+        cause = f"students would get {source.path} as starter code, but the tests may take values from it"
+        yield Doubt(cause, answers, code=codes.UNCLEAR_ROLE)
 
 
 def _doubt_classes(
-    assignment: Assignment, solution: Collection[str], stated: Collection[str], survey: Survey
+    assignment: Assignment, solution: Collection[str], stated: Collection[str]
 ) -> Iterator[Doubt]:
-    """Yield a doubt for each class through which a submission could reach the unit tests."""
-    if not assignment.tests:
-        return
+    """Yield a doubt for each class through which a submission could reach the unit tests unnoticed."""
     helpers = select_helpers(assignment)
     written = collect_types(select_students_code(assignment, solution))
     for source in assignment.select(Role.PROVIDED, Role.FALLBACK):
@@ -148,27 +105,10 @@ def _doubt_classes(
             yield Doubt(
                 f"students need {source.path}, which uses reflection, serialization or stack traces",
                 (
-                    Answer("it does not read or change the tests for its caller", {"trusted": names}),
-                    Answer("move that code into a class that only the tests use"),
+                    Answer("It does not read or change the tests for its caller", {"trusted": names}),
+                    Answer("Move that code into a class that only the tests use"),
                 ),
-            )
-        if source in helpers and not solution and 2 * survey.using[source.path] > max(survey.total, 2):
-            yield Doubt(
-                f"most submissions use {source.path}, which seems to be a helper of the tests",
-                (
-                    Answer("students may use it", {"trusted": names}),
-                    confirm(f"helper {names[0]}", "they may not"),
-                ),
-            )
-        # With a solution, such a field is guarded.
-        is_open = source not in helpers and not solution
-        if is_open and (fields := abbreviate(list_open_expectations(source, assignment.select(Role.TEST)))):
-            yield Doubt(
-                f"the tests take an expected value from {fields}, which a submission can change",
-                (
-                    Answer("add a solution, or make it `final` and unmodifiable"),
-                    confirm(f"variable {fields}", "submissions are to change it"),
-                ),
+                code=codes.EXPOSED_TESTS,
             )
         # A superclass's constructor gets the object, and can call its methods without naming its class.
         is_heir = not written.isdisjoint(_SUPERCLASS.findall(strip_code(source.text)))
@@ -176,7 +116,8 @@ def _doubt_classes(
             yield Doubt(
                 f"{source.path} extends a class that students write, so a submission can call it",
                 (
-                    confirm(f"superclass of {names[0]}", "it has no reference solution"),
-                    Answer("let it extend no class that students write"),
+                    confirm(f"superclass of {names[0]}", "It has no reference solution"),
+                    Answer("Let it extend no class that students write"),
                 ),
+                code=codes.EXPOSED_TESTS,
             )

@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 import re
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import permutations
 from posixpath import basename, normpath, splitext
 from typing import NamedTuple
@@ -46,6 +46,7 @@ from cluster.teaching.scoring.files.trees import (
     strip_archive_ending,
     without_generated,
 )
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Notice, confirm_for_student, list_notes
 from cluster.teaching.scoring.model.files import Entry, Tree, Unreadable
@@ -121,6 +122,7 @@ def contents_of(
     modules: Mapping[str, Collection[str]] | None = None,
     started: Collection[str] = (),
     starter: Collection[str] = (),
+    graded: Set[str] = frozenset(),
 ) -> Contents:
     """Read a submission.
 
@@ -130,6 +132,8 @@ def contents_of(
         modules: the names that each module's tests use, by its folder. No module is a version of another.
         started: the simple names of the classes that the tests start by name.
         starter: the texts of the assignment's sources.
+        graded: if only unit tests give points, the names by which they reach a submission. Versions of the
+            classes that they do not reach raise no doubt.
 
     Raises:
         Unreadable: it is too large, or an archive in it can't be read.
@@ -142,10 +146,11 @@ def contents_of(
     read = _read_sources(found, starter) or [*_read_online_text(files)]
     if not read:
         return Contents({}, {}, (), _explain_no_source(files, unread))
-    unread += [*_find_unread_versions([file for file in files if file not in unread], read)]
+    reached = _select_reached(read, graded)
+    unread += [*_find_unread_versions([file for file in files if file not in unread], reached)]
     notes = [_report_unread(file, read) for file in unread]
     if not modules:
-        chosen = _select_versions(read, tested, notes)
+        chosen = _select_versions(read, tested, notes, reached)
         notes += _doubt_programs(chosen, {*tested, *started})
         return _assemble(chosen, files, supplied or {}, notes)
     selected = _select_in_modules(read, modules, tested, notes)
@@ -164,6 +169,13 @@ def contents_of(
     return attrs.evolve(_assemble(everything, files, supplied or {}, notes), modules=parts)
 
 
+def _select_reached(sources: list[_Source], graded: Set[str]) -> list[_Source]:
+    """Return the sources that these names reach, in all their versions. Without any, all may count."""
+    texts = {at: source.text for at, source in enumerate(sources)}
+    reached = find_used(texts, graded, any_package=True) if graded else []
+    return [sources[at] for at in reached] or sources
+
+
 def read_project(tree: Tree, assignment: Assignment) -> Contents:
     """Read a solution or a submission whose modules are those of an assignment."""
     return contents_of(tree, modules=dict.fromkeys(assignment.modules, ()))
@@ -173,12 +185,6 @@ def read_test_folder(tree: Tree) -> Contents:
     """Read the files in a submission's `src/test`, which `contents_of` leaves out. It raises as that does."""
     inside = [file for file in unpack(tree, []) if _TEST_FOLDER.search(file.name)]
     return contents_of([file.named(_TEST_FOLDER.sub("src/main/", file.name)) for file in inside])
-
-
-def read_test_copies(tree: Tree, name: str) -> list[str]:
-    """Return the texts of one source, such as `shop/CartTest.java`, in the `src/test` of all modules."""
-    files = [file for file in unpack(tree, []) if file.name.endswith(f"/{name}")]
-    return _read_texts([file for file in files if _TEST_FOLDER.search(file.name)])
 
 
 def _find_module(path: str, modules: Iterable[str]) -> str:
@@ -197,7 +203,7 @@ def _select_in_modules(
     for module in modules:
         places = {module} if "" in modules else {module, ""}
         sources = [source for place, source in located if place in places]
-        selected[module] = _select_versions(sources, tested, notes) if sources else []
+        selected[module] = _select_versions(sources, tested, notes, sources) if sources else []
     return selected
 
 
@@ -243,9 +249,13 @@ def _assemble(
     if excess:
         verb = "was" if len(excess) == 1 else "were"
         cause = f"{abbreviate(excess)} {verb} left out: there are too many data files, or too large ones"
-        unused = confirm_for_student(f"no need for {excess[0]}", "the program does not need them")
+        unused = confirm_for_student(f"no need for {excess[0]}", "The program does not need them")
         is_named = any(has_prefix(endings, name.rpartition("/")[2][::-1]) for name in excess)
-        notes.append(Doubt(cause, (unused, Answer("delete other data files"))) if is_named else cause)
+        notes.append(
+            Doubt(cause, (unused, Answer("Delete other data files")), code=codes.UNREAD_FILES)
+            if is_named
+            else cause
+        )
     jars = tuple(file.name for file in files if file.name.lower().endswith(".jar"))
     return Contents(
         texts,
@@ -293,9 +303,11 @@ def _report_unread(file: Entry, sources: Iterable[_Source]) -> Notice:
     """Return a doubt unless the sources are newer than a file that may have another version of them."""
     if any(source.file.modified > file.modified + SIMULTANEOUS_S for source in sources):
         return f"{file.name} is older than the sources, and was not read"
-    beside = confirm_for_student(f"sources beside {file.name}", "grade the sources beside it")
+    beside = confirm_for_student(f"sources beside {file.name}", "Grade the sources beside it")
     cause = f"{file.name} can't be read as sources, and may have a newer version"
-    return Doubt(cause, (Answer("replace it by its sources, as `.java` files"), beside))
+    return Doubt(
+        cause, (Answer("Replace it by its sources, as `.java` files"), beside), code=codes.SEVERAL_VERSIONS
+    )
 
 
 def _explain_no_source(files: Tree, unread: Tree) -> str:
@@ -428,7 +440,9 @@ def source_text(name: str, data: bytes, notes: list[str]) -> str:
     return text
 
 
-def _select_versions(sources: list[_Source], tested: Collection[str], notes: list[Notice]) -> list[_Source]:
+def _select_versions(
+    sources: list[_Source], tested: Collection[str], notes: list[Notice], reached: Iterable[_Source]
+) -> list[_Source]:
     """Leave out what declares a type a second time: copies, and whole earlier versions in other folders.
 
     A folder that needs classes of another one is no version of it: only single files in it are left out, or
@@ -503,12 +517,14 @@ def _select_versions(sources: list[_Source], tested: Collection[str], notes: lis
     chosen = [source for source in chosen if source.root not in older]
     taken = {place: source for source in chosen for place in _list_places(source)}
     last = max(chosen, key=lambda source: source.file.modified)
-    rivals = ((taken.get(place, last), other) for other in order for place in sorted(_list_places(other)))
+    counting = {source.file.name for source in reached}
+    others = (source for source in order if source.file.name in counting)
+    rivals = ((taken.get(place, last), other) for other in others for place in sorted(_list_places(other)))
     if pair := next((each for each in rivals if not is_settled(*each)), None):
         first, second = (each.file.name for each in pair)
         cause = f"{first} and {second} differ, and nothing shows which of them counts"
-        grade = confirm_for_student(f"version {first}", f"grade {first}")
-        notes.append(Doubt(cause, (Answer("delete one"), grade)))
+        grade = confirm_for_student(f"version {first}", f"Grade {first}")
+        notes.append(Doubt(cause, (Answer("Delete one"), grade), code=codes.SEVERAL_VERSIONS))
     return chosen
 
 
@@ -530,8 +546,8 @@ def _doubt_programs(sources: Sequence[_Source], named: set[str]) -> list[Doubt]:
         is_rival = kept.root in used and _is_later(other, kept) if used else kept.root != other.root
         if is_rival and other.root not in used:
             cause = f"{kept.file.name} and {other.file.name} have a `main`, and may be versions of each other"
-            both = confirm_for_student(f"program {other.file.name}", "they are different programs")
-            return [Doubt(cause, (Answer("delete one"), both))]
+            both = confirm_for_student(f"program {other.file.name}", "They are different programs")
+            return [Doubt(cause, (Answer("Delete one"), both), code=codes.SEVERAL_VERSIONS)]
     return []
 
 

@@ -5,17 +5,17 @@ each stage returns a copy in which more is settled. A field has its default unti
 read it earlier.
 
 1. *Reading* (`assignments.folder`, `assignments.packages`) sets every field that no later stage names below.
-   Each file gets a role and a reason. A source's role may still be `UNDECIDED`, or `inferred`.
+   Each file gets a role and a reason. The roles of the sources are final (`assignments.roles`).
 2. Only `publish` and the editor's Check *make it an exercise* (`authoring.publication`). They set
-   `is_exercise` and `shown`, and decide which sources students get.
+   `is_exercise` and `shown`.
 3. *Preparing* (`assignments.steps.environment`) adds the resolved libraries to `jars`, sets `style`, and
    creates the `Environment`.
-4. *Verifying* (`class_grading.grader`) runs the teacher's programs. Afterwards no role is `UNDECIDED`, no
+4. *Verifying* (`class_grading.grader`) runs the teacher's programs. Afterwards no
    test `awaits_solution`, and the data files' `is_secret` and `is_hidden` are final. This stage sets
    `output_folders`, `test_jars` and `correct`, and removes the unusable versions from `faulty`. The result is
    `Rubric.assignment`, by which submissions are graded.
 5. *Storing* an exercise (`published.version`) empties `solution`, `build_files`, `folder` and `warnings`.
-   `other_files` keeps only the data files, and the files of `list_unnamed`. A gateway sees only this stage.
+   `spare_data` is emptied too, and `other_files` keeps only the data files. A gateway sees only this stage.
 
 An exercise differs from an assignment for `grade` in what students have. The students of `grade` worked on
 their own machines, so they may have had any file. The students of an exercise have only what it shows: the
@@ -34,7 +34,7 @@ import attrs
 import msgspec
 
 from cluster.teaching.scoring.model.doubts import Notice
-from cluster.teaching.scoring.model.file_reasons import DISPLAYED, FileReason
+from cluster.teaching.scoring.model.file_reasons import DISPLAYED, REPLACEABLE, FileReason
 from cluster.teaching.scoring.model.files import Entry
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.model.problem import ContestProblem
@@ -53,11 +53,11 @@ class Role(StrEnum):
     PROVIDED = "provided"
     """A source that every submission gets and cannot replace."""
     FALLBACK = "fallback"
-    """A file that a submission gets unless it has its own version. An exercise locks such sources."""
+    """A file that a submission gets unless it has its own version."""
     STUDENT = "student"
-    """A source that students write. The assignment's version is never compiled with a submission."""
+    """A source that students write. The assignment's version is at most a stand-in (`tasks.stand_ins`)."""
     UNDECIDED = "undecided"
-    """A source that may be provided or written by students: the submissions show which."""
+    """A source that may be provided or written by students. Only `decide_roles` sees this role."""
     SOLUTION = "solution"
     FAULTY = "faulty version"
     DATA = "data"
@@ -97,7 +97,7 @@ class SourceFile:
         path: the file's path in the assignment.
         name: the path that the compiler expects, such as `shop/Cart.java`.
         types: the simple names of the top-level types.
-        inferred: the role comes from a heuristic, and must be verified before grading.
+        inferred: neither a setting nor a change in the solution states the role, so it may be wrong.
         in_main: the file is in `src/main` of a project, where students own the files.
         module: the folder of the file's module; empty in a project without modules.
         subject: the test class that the reason names, if any.
@@ -299,9 +299,11 @@ class Assignment:
         faulty: the faulty versions of the solution, which students' tests must catch.
         correct: the version with which students' tests must pass. It is built from the solution.
         style: Checkstyle's jars and configurations.
-        output_folders: the empty folders with which input/output tests start.
+        output_folders: the empty, writable folders with which each test starts.
         test_jars: the names of the `jars` that only unit tests get. Input/output tests and an exercise's Run
             button do not get them.
+        spare_data: the data files that no test gets. Only the plain run has them, and an exercise does not
+            store them.
     """
 
     title: str
@@ -330,6 +332,7 @@ class Assignment:
     style: Style | None = None
     output_folders: tuple[str, ...] = ()
     test_jars: tuple[str, ...] = ()
+    spare_data: tuple[DataFile, ...] = ()
 
     def select(self, *roles: Role) -> list[SourceFile]:
         """Return the sources that have one of these roles."""
@@ -370,11 +373,6 @@ class Assignment:
         own = case.launch.main_class if case.launch else case.main_class
         return own or self.settings.common_main_class
 
-    def list_unnamed(self) -> list[str]:
-        """Return the paths of the files that are left out, although no solution shows them to be unneeded."""
-        reasons = {FileReason.UNNAMED} if self.solution else {FileReason.UNNAMED, FileReason.DOCUMENT}
-        return [file.path for file in self.other_files if file.reason in reasons]
-
     def select_data(self, *reasons: FileReason) -> list[DataFile]:
         """Return the data files whose role has one of these reasons."""
         paths = {file.path for file in self.other_files if file.reason in reasons}
@@ -390,8 +388,13 @@ class Assignment:
 
     @property
     def locked(self) -> list[SourceFile]:
-        """The supplied sources that a submission cannot replace. An exercise locks its fallback sources."""
-        return self.select(Role.PROVIDED, Role.FALLBACK) if self.is_exercise else self.select(Role.PROVIDED)
+        """The supplied sources that a submission cannot replace."""
+        supplied = (
+            self.select(Role.PROVIDED, Role.FALLBACK) if self.is_exercise else self.select(Role.PROVIDED)
+        )
+        return [
+            source for source in supplied if source.role is Role.PROVIDED or source.reason not in REPLACEABLE
+        ]
 
     def can_replace(self, file: DataFile) -> bool:
         """Return whether a submission's version of a data file takes precedence."""
@@ -446,6 +449,9 @@ class Environment:
         share_jvm: the cluster lets tests share a JVM.
         missing_preview: why the preview features that the build enables are not available.
         unresolved_groups: Maven's groups of the missing libraries. Exercises do not store them.
+        reverses_order: `Set.of` and `Map.of` iterate backwards. A repeated run of the solution sets this.
+        prefers_run: `run()` wins over `main`, as in `/compileandrun`. Only exercises of 0.11.0 and before do.
+        watches_files: results list the files that were used. Only the solution's traced run sets this.
     """
 
     java: JavaSettings
@@ -458,3 +464,6 @@ class Environment:
     unit: UnitOptions = attrs.Factory(UnitOptions)
     missing_preview: str = ""
     unresolved_groups: tuple[str, ...] = ()
+    reverses_order: bool = False
+    prefers_run: bool = False
+    watches_files: bool = False

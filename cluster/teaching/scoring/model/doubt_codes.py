@@ -276,3 +276,28 @@ Example: the tests fill `Rates.all`, and your solution starts threads, so a chan
 
 Answers: let the tests use their own copy, or confirm that no expected value depends on the field.
 """
+
+UNCLEAR_ROLE = "unclear_role"
+"""Nothing shows whether students write a class.
+
+Example: `Tax.java` is under both `student_files` and `provided_files`, or a submission declares `Stack`, which
+the JDK has too.
+
+Answers: list the class under `student_files`, `provided_files`, `test_files` or `submitted_classes`.
+"""
+
+EXPOSED_TESTS = "exposed_tests"
+"""Students need one of your classes or jars, and could reach the tests or their answers through it.
+
+Example: your solution uses `Store`, which uses reflection, or a jar that also has a `KilnSolution`.
+
+Answers: move that code to a class or a jar that only the tests use, or confirm that it is harmless.
+"""
+
+UNREAD_FILES = "unread_files"
+"""Some files of the assignment or of a submission were not read, and the tests may need them.
+
+Example: the folder `data` is a symbolic link, or a submission's data files exceed the limits.
+
+Answers: copy, move or delete files as the doubt says, or state that they are not needed.
+"""

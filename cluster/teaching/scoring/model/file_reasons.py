@@ -39,13 +39,18 @@ class FileReason(Enum):
     INTERFACE = "an interface"
     TESTED_BY = "{} tests it"
     BY_SUBMISSIONS = "the submissions show whether students write it"
+    """Only stored exercises have this reason, for starter code that no submission gets if it lacks it."""
+    STARTER_CODE = "nothing shows that it is complete"
+    SUPPORTS_TESTS = "the tests of other classes use it"
+    HAS_TEST_VALUES = "it may have the tests' values"
+    UNTESTED = "no test relies on it"
+    PROJECT_INTERFACE = "an interface of a project"
     CHANGED_BY_SOLUTION = "the solution has another version"
     UNCHANGED_BY_SOLUTION = "the solution leaves it unchanged"
     NOT_IN_SOLUTION = "the solution does not have it"
     USED_BY_SOLUTION = "the solution uses it"
     """An exercise shows this provided source, although no setting says so."""
     STARTED_BY_SOLUTION = "the solution's run starts it"
-    READS_FILES_FOR_TESTS = "the tests read files with it"
     REFERENCE = "a reference solution"
     """An exercise withholds this source, wherever it lies."""
 
@@ -93,13 +98,17 @@ DISPLAYED: Mapping[FileReason, str] = {
     FileReason.ONLY_TESTS_WRITTEN: "students write only tests",
     FileReason.INTERFACE: "an interface",
     FileReason.TESTED_BY: "{} tests it",
-    FileReason.BY_SUBMISSIONS: "the submissions show whether students write it",
+    FileReason.BY_SUBMISSIONS: "nothing shows that it is complete",
+    FileReason.STARTER_CODE: "nothing shows that it is complete",
+    FileReason.SUPPORTS_TESTS: "the tests of other classes use it",
+    FileReason.HAS_TEST_VALUES: "it may have the tests' values",
+    FileReason.UNTESTED: "no test relies on it",
+    FileReason.PROJECT_INTERFACE: "an interface, to which students may add methods",
     FileReason.CHANGED_BY_SOLUTION: "the solution has another version",
     FileReason.UNCHANGED_BY_SOLUTION: "the solution leaves it unchanged",
     FileReason.NOT_IN_SOLUTION: "the solution does not have it",
     FileReason.USED_BY_SOLUTION: "the solution uses it",
     FileReason.STARTED_BY_SOLUTION: "the solution's run starts it",
-    FileReason.READS_FILES_FOR_TESTS: "the tests read files with it",
     FileReason.REFERENCE: "a reference solution",
     FileReason.ONLY_HIDDEN: "the solution needs it only in hidden tests",
     FileReason.ONLY_HIDDEN_CASES: "the solution needs it only in hidden input/output tests",
@@ -125,6 +134,12 @@ DISPLAYED: Mapping[FileReason, str] = {
     FileReason.RUNS_LOCALLY: "{}, on this machine",
     FileReason.UNKNOWN: "{}",
 }
+
+REPLACEABLE = frozenset({FileReason.UNTESTED, FileReason.PROJECT_INTERFACE})
+"""The reasons of the fallback sources that an exercise does not lock. Earlier releases locked them all."""
+
+STAND_INS = frozenset({FileReason.UNCHANGED_BY_SOLUTION, FileReason.STARTER_CODE})
+"""The reasons of the students' sources that a submission may lack: see `tasks.stand_ins`."""
 
 _TESTED_BY = re.compile(FileReason.TESTED_BY.value.format(r"(\S+)"))
 

@@ -306,8 +306,8 @@ class Settings(Section, frozen=True):
         files: all data files that programs get; unit tests also get the others that they name. Default: those
             that the tests need.
         leave_out: files that are ignored, such as notes or a second solution.
-        student_files: sources that students write. The assignment's version is never compiled with a
-            submission. Default: inferred.
+        student_files: sources that students write. The assignment's version of a listed source is never
+            compiled with a submission. Default: inferred.
         provided_files: sources and resources that every submission gets and cannot replace. Default:
             inferred.
         test_files: sources with unit tests that are not recognised as such, or that the build excludes.

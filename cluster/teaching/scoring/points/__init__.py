@@ -7,7 +7,7 @@
 | Which verdict does a test get? | `verdicts`; `case_review` compares outputs that workers do not |
 | When does a submission get no grade in place of a zero? | `withholding` |
 | What may a submission use? | `protection`, `trusted_classes`, `helper_classes`, `violations` |
-| What may it replace? | `source_roles`, `given_files` |
+| What may it replace? | `source_roles` |
 
 A test is hidden if the setting `hidden` names it, if `@GradedTest` gives it another visibility than
 `visible`, or if its `Case.is_secret`.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 import attrs
 import msgspec
@@ -12,6 +12,7 @@ from msgspec import UnsetType
 from cluster.api.protection import GUARDED, is_covered
 from cluster.api.requests import Explicit
 from cluster.api.schemas import UnitTestsAsked
+from cluster.formatting import abbreviate
 from cluster.source.declarations import (
     Declarations,
     find_identifiers,
@@ -21,6 +22,7 @@ from cluster.source.declarations import (
 )
 from cluster.source.java_text import find_imports
 from cluster.source.lexer import strip_code
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.paths import matches_pattern
@@ -35,6 +37,7 @@ from cluster.teaching.scoring.points.java_names import (
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.trusted_classes import list_guarded
 from cluster.teaching.scoring.points.violations import is_guarded, is_harmless, widen
+from cluster.teaching.scoring.points.weak_tests import list_open_expectations
 from cluster.wire.jobs import UnverifiedKind
 
 JUNIT_FILES = ("junit-platform.properties", "META-INF/", "mockito-extensions/")
@@ -106,7 +109,9 @@ class Policy:
     def is_writable(self, file: DataFile, path: str) -> bool:
         """Return whether protected tests leave a data file unguarded at one of its paths."""
         is_setting = path.startswith(JUNIT_FILES)  # the worker takes these only from the tests
-        return self.is_protected and not is_setting and matches_pattern(file.module + path, self.writable)
+        # A slash keeps a pattern from matching the bare name: `out.txt` must not open a secret `due/out.txt`.
+        place = file.module + path + ("/" if file.is_secret else "")
+        return self.is_protected and not is_setting and matches_pattern(place, self.writable)
 
     def apply(self, tests: UnitTestsAsked) -> UnitTestsAsked:
         """Add the policy's fields to a request's `unit_tests`."""
@@ -169,6 +174,7 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
     policy = allow_apis(policy, filter(is_harmless, imports))
     if is_strict:
         policy = guard_classes(policy, list_guarded(assignment, solution))
+        policy = guard_classes(policy, () if solution else _list_open_classes(assignment))
     if not isinstance(settings.submitted_classes, UnsetType):
         return attrs.evolve(policy, submitted=frozenset(settings.submitted_classes), is_complete=True)
     tests = assignment.list_types(Role.TEST)
@@ -185,6 +191,15 @@ def create_policy(assignment: Assignment, solution: Collection[str]) -> Policy:
         is_complete=bool(assignment.solution),
         guessed=frozenset(guessed - _list_created(assignment) if policy.is_protected else ()),
     )
+
+
+def _list_open_classes(assignment: Assignment) -> Iterator[str]:
+    """Yield the trusted classes with a changeable static field from which a test takes its expected value."""
+    settings = assignment.settings
+    for source in assignment.select(Role.PROVIDED, Role.FALLBACK):
+        fields = abbreviate(list_open_expectations(source, assignment.select(Role.TEST)))
+        if fields and f"variable {fields}" not in settings.confirmed:
+            yield from sorted(list_classes([source.text]).intersection(settings.trusted))
 
 
 def list_students_classes(assignment: Assignment, solution: Collection[str]) -> frozenset[str]:
@@ -367,15 +382,13 @@ def doubt_namesakes(policy: Policy, assignment: Assignment, names: Sequence[str]
     """Return the doubt about a submission whose classes have the names of others that the tests see."""
     known = (policy.submitted - policy.guessed - set(names)) | policy.namesakes
     answers = [
-        Answer("the tests mean the other class", {"submitted_classes": sorted(known)}),
-        Answer("the task asks for that class", {"submitted_classes": sorted(known.union(names))}),
+        Answer("The tests mean the other class", {"submitted_classes": sorted(known)}),
+        Answer("The task asks for that class", {"submitted_classes": sorted(known.union(names))}),
     ]
-    if _list_created(assignment).issuperset(names):
-        answers.reverse()
     cause = (
         f"it declares {', '.join(names)}, as the JDK or a library does, and nothing says which the tests mean"
     )
-    return Doubt(cause, tuple(answers))
+    return Doubt(cause, tuple(answers), code=codes.UNCLEAR_ROLE)
 
 
 def create_stubs(assignment: Assignment, names: Collection[str], own: Iterable[str]) -> dict[str, str]:

@@ -1,22 +1,29 @@
 """Infers the teacher's classes that a submission may use, from the assignment's own files.
 
-The solution, the starter code and `trusted` show the classes that students need. A further class is trusted
-if students know it, and it can't give away what the tests expect.
+The solution, the starter code and `trusted` show the classes that students need. Students may also call
+each class that they were handed, because they could as well copy its code. `grade` has no complete list of
+those, so it also trusts the classes that can't give away what the tests expect.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Set
 
 from cluster.source.declarations import has_entry_point, list_classes, read_declarations
+from cluster.source.java_text import find_words, fingerprint
 from cluster.source.lexer import mask_code, strip_code
 from cluster.source.members import DeclaredType, parse_members
 from cluster.source.usage import find_closure
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.points.helper_classes import find_needed, list_launched, select_students_code
-from cluster.teaching.scoring.points.java_names import collect_words
+from cluster.teaching.scoring.points.helper_classes import (
+    find_needed,
+    list_launched,
+    select_helpers,
+    select_students_code,
+)
+from cluster.teaching.scoring.points.java_names import collect_types
 
 REFERENCE_WORDS = (
     "Solutions?|Sol|Reference|Ref|Oracle|Answer|Correct|Teacher|Staff|Muster|(?:Muster)?[Ll](?:ö|oe)sung"
@@ -59,18 +66,31 @@ def infer_trusted(
         # No list says what the students of `grade` have, but only the tests need what the solution does not.
         may_be_given = not assignment.is_exercise and not (solution and is_tested)
         is_known = source in given or (may_be_given and source.reason is not FileReason.IN_TEST_FOLDER)
-        runs_tests = read_declarations(source.text).imports_junit or test_classes & collect_words(
-            [source.text]
-        )
-        # Without a solution, nothing says that students can do without a class that they were given.
-        may_be_needed = not solution and source in given and not any(map(is_named_like_reference, names))
-        has_answers = not may_be_needed and may_have_answers(assignment, names)
-        if not is_known or runs_tests or has_answers or may_open_tests(source):
+        is_handed_out = source in given and not any(map(is_named_like_reference, names))
+        has_answers = not is_handed_out and may_have_answers(assignment, names)
+        if not is_known or has_answers or reaches_tests(source, test_classes):
             secret |= names - needed
     harmless = (
         source.text for source in supplied if secret.isdisjoint(find_needed(assignment, [source.text]))
     )
     return needed | list_classes(harmless)
+
+
+def list_handed(assignment: Assignment, sources: Collection[str]) -> set[str]:
+    """Return the helpers that a submission uses and has unchanged, which shows that its student got them."""
+    helpers = select_helpers(assignment)
+    named = collect_types(sources) if helpers else set()
+    if not (candidates := [helper for helper in helpers if helper.types <= named]):
+        return set()
+    own = {fingerprint(text): text for text in sources}
+    tests = assignment.list_types(Role.TEST)
+    copies = [each for each in candidates if fingerprint(each.text) in own and not reaches_tests(each, tests)]
+    secret = list_classes(helper.text for helper in helpers if helper not in copies)
+    harmless = list_classes(
+        each.text for each in copies if secret.isdisjoint(find_needed(assignment, [each.text]))
+    )
+    originals = {fingerprint(each.text) for each in copies}
+    return harmless & find_needed(assignment, (text for key, text in own.items() if key not in originals))
 
 
 def list_guarded(assignment: Assignment, solution: Collection[str]) -> list[str]:
@@ -115,6 +135,12 @@ def _may_have_state(code: str) -> bool:
     """Whether some code may declare a static field that is no constant."""
     is_implicit = re.search(r"\benum\b|\binterface\b", code) and "=" in code
     return bool(is_implicit) or not all(map(_CONSTANT.search, _STATIC_FIELD.findall(code)))
+
+
+def reaches_tests(source: SourceFile, test_classes: Set[str]) -> bool:
+    """Whether a source could run or read the tests for its caller."""
+    names_tests = read_declarations(source.text).imports_junit or test_classes & find_words(source.text)
+    return bool(names_tests) or may_open_tests(source)
 
 
 def may_open_tests(source: SourceFile) -> bool:

@@ -15,6 +15,7 @@ from cluster.formatting import abbreviate
 from cluster.source.declarations import is_identifier, list_classes
 from cluster.source.java_text import find_imports
 from cluster.source.usage import find_closure, find_named_classes
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.points.helper_classes import (
@@ -117,9 +118,10 @@ def _doubt_jar(jar: str, secret: list[str]) -> Doubt:
     return Doubt(
         f"programs need {jar}, so they can call and print {abbreviate(secret)}, which no program needs",
         (
-            Answer("move the classes with answers into a jar of their own"),
-            confirm(f"public {secret[0]}", "these classes have no answers"),
+            Answer("Move the classes with answers into a jar of their own"),
+            confirm(f"public {secret[0]}", "These classes have no answers"),
         ),
+        code=codes.EXPOSED_TESTS,
     )
 
 

@@ -15,7 +15,7 @@ from cluster.api.requests import Content
 from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_main_classes
 from cluster.teaching.scoring.model.assignment import Assignment, Role, SourceFile
-from cluster.teaching.scoring.model.file_reasons import FileReason
+from cluster.teaching.scoring.model.file_reasons import REPLACEABLE, FileReason
 from cluster.teaching.scoring.model.paths import matches_pattern
 from cluster.teaching.scoring.points.helper_classes import select_helpers
 from cluster.teaching.scoring.points.java_names import collect_words
@@ -26,6 +26,14 @@ from cluster.teaching.scoring.tasks.task import omit_files
 
 _WITHHELD = frozenset({FileReason.IN_TEST_FOLDER, FileReason.REFERENCE, FileReason.UNKNOWN})
 """The reasons of the supplied sources that students do not get, unless an exercise shows them on request."""
+
+_GIVEN = REPLACEABLE | {
+    FileReason.INTERFACE,
+    FileReason.USED_BY_SOLUTION,
+    FileReason.STARTED_BY_SOLUTION,
+    FileReason.SUPPORTS_TESTS,
+}
+"""The reasons of the supplied sources that students get, wherever those lie."""
 
 _FILLER = "NoVisibleTests"
 """A test class for a job that only compiles the submission: the worker reports an error without any test."""
@@ -92,12 +100,9 @@ def find_given(assignment: Assignment) -> list[SourceFile]:
     """Return the supplied sources that are meant for students. The others may be the tests' own oracle."""
     supplied = assignment.select(Role.PROVIDED, Role.FALLBACK)
     candidates = [source for source in supplied if source.reason not in _WITHHELD]
-    known = [
-        each
-        for each in candidates
-        if each.reason in {FileReason.INTERFACE, FileReason.USED_BY_SOLUTION}
-        or _is_handed_out(each, assignment)
-    ]
+    # An exercise shows what the solution has copied. Nothing says that the students of `grade` have had it.
+    reasons = _GIVEN | {FileReason.UNCHANGED_BY_SOLUTION} if assignment.is_exercise else _GIVEN
+    known = [each for each in candidates if each.reason in reasons or _is_handed_out(each, assignment)]
     starter = assignment.select(Role.STUDENT)
     words = collect_words(source.text for source in (*starter, *known))
     return [*known, *find_reachable(candidates, words)]

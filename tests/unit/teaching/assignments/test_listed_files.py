@@ -56,4 +56,4 @@ def test_a_source_with_its_extension_in_capitals_is_compiled(tmp_path):
 def test_a_packages_input_with_its_extension_in_capitals_is_a_doubt(tmp_path):
     files = {f"data/secret/{name}": "1" for name in ("1.in", "1.ans", "2.IN", "2.ANS")}
     assignment = read_assignment(made(tmp_path, **files, **{"problem.yaml": "name: Sum"}))
-    assert "data/secret/2.IN is no test" in assignment.warnings[-1].cause
+    assert "data/secret/2.IN" in assignment.warnings[-1].cause

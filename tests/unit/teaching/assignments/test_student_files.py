@@ -84,5 +84,4 @@ def test_licences_and_scripts_are_left_out_and_runners_and_badges_get_no_warning
         **dict.fromkeys(["LICENSE", "run.sh"], ""),
     }
     publish(files)
-    (note,) = publish.warnings
-    assert note.startswith("Left out, because no test needs it: LICENSE, run.sh.")
+    assert publish.warnings == []

@@ -147,12 +147,11 @@ def test_a_programs_test_becomes_an_input_and_its_expected_file_is_no_data(tmp_p
     assert assignment.data == ()
 
 
-def test_the_tests_of_a_module_that_no_command_runs_are_ignored_with_a_warning(tmp_path):
+def test_the_tests_of_a_module_that_no_command_runs_are_ignored(tmp_path):
     weeks = {f"week{at}/src/test/java/Checks.java": TESTS for at in (1, 2)}
     made(tmp_path, **weeks, **{FILE: encode({"run": "cd week2 && mvn test", "points": 5})})
     assignment = read_assignment(tmp_path)
     assert [source.path for source in assignment.sources] == ["week2/src/test/java/Checks.java"]
-    assert assignment.warnings == (f"{FILE} does not run week1/src/test/java/Checks.java",)
 
 
 @pytest.mark.parametrize(

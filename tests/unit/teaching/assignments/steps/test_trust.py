@@ -6,14 +6,12 @@ from msgspec.structs import replace
 
 from cluster.errors import ConfigError
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.steps import trust
+from cluster.teaching.assignments.steps.trust import protect
 from cluster.teaching.migrations.exercise_protection import protect_stored
-from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.doubts import apply_answers, list_doubts
-from cluster.teaching.scoring.points.protection import Policy
+from cluster.teaching.scoring.points.protection import Policy, create_policy
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.points.source_roles import Survey, resolve_roles, survey_submissions
-from cluster.teaching.scoring.points.trusted_classes import list_guarded
+from cluster.teaching.scoring.points.trusted_classes import list_guarded, list_handed
 from tests.support.folders import made
 
 TEST = "class CalcTest { @org.junit.jupiter.api.Test void a() { Calc.of(new Money(), Rows.due()); } }"
@@ -27,6 +25,11 @@ PLAIN = {
     "CalcSolution.java": "class CalcSolution { }",
 }
 SOLUTION = {"solution/Calc.java": "class Calc { Money sum; }"}
+UNMARKED = {
+    "Checks.java": TEST.replace("CalcTest", "Checks").replace("Calc.of", "new Calc().of"),
+    "Calc.java": "class Calc { }",
+    **{name: PLAIN[name] for name in ("Rows.java", "Money.java", "Coin.java")},
+}
 PROJECT = {
     "pom.xml": "<project/>",
     "src/test/java/CalcTest.java": TEST,
@@ -40,12 +43,7 @@ PROJECT = {
 
 def read(folder, files, settings="", shown=None):
     assignment = read_assignment(made(folder, **files, **{"assignment.yml": settings}))
-    assignment = resolve_roles(assignment, Survey())
     return assignment if shown is None else assignment.as_exercise(shown)
-
-
-def protect(assignment):
-    return trust.protect(assignment, Survey())
 
 
 def list_causes(assignment):
@@ -58,7 +56,7 @@ def list_causes(assignment):
         ("", None, "Coin Money Util"),
         ("trusted: [Demo]", None, "Coin Demo Money Rows Util"),
         ("", (), "Coin Money"),
-        ("", ("Util.java", "Rows.java"), "Coin Money Util"),
+        ("", ("Util.java", "Rows.java"), "Coin Money Rows Util"),
         ("unprotected: true", None, ""),
     ],
 )
@@ -66,17 +64,15 @@ def test_solution_and_harmless_known_classes_decide_the_trust(tmp_path, settings
     assert [*protect(read(tmp_path, PLAIN | SOLUTION, settings, shown)).settings.trusted] == trusted.split()
 
 
-@pytest.mark.parametrize(("code", "role"), [("Files.readString(path)", Role.FALLBACK), ("7", Role.STUDENT)])
-def test_given_class_with_which_tests_read_files_is_overridable_in_grade(tmp_path, code, role):
-    rows = f"class Rows {{ static Object due() {{ return {code}; }} }}"
-    files = PLAIN | SOLUTION | {"Rows.java": rows, "solution/Rows.java": rows}
-    files |= {"CalcTest.java": TEST.replace("due()", 'due("due.txt")'), "due.txt": "7"}
-    assignment = protect(read(tmp_path, files))
-    assert [each.role for each in assignment.sources if "Rows" in each.types] == [role]
+@pytest.mark.parametrize("solution", [{}, SOLUTION])
+@pytest.mark.parametrize("shown", [None, ()])
+def test_students_may_call_a_class_of_their_project_that_only_the_tests_use(tmp_path, solution, shown):
+    assignment = protect(read(tmp_path, PROJECT | solution, shown=shown))
+    assert ("Rows" in assignment.settings.trusted, list_causes(assignment)) == (True, [])
 
 
 @pytest.mark.parametrize(
-    ("field", "code", "doubts"),
+    ("field", "code", "guarded"),
     [
         ("static int rate = 2", "assertEquals((1 + Money.rate) * 7, Calc.of(7));", 1),
         ("static final int rate = 2", "assertEquals(7 * Money.rate, Calc.of(7));", 0),
@@ -87,13 +83,17 @@ def test_given_class_with_which_tests_read_files_is_overridable_in_grade(tmp_pat
     ],
 )
 @pytest.mark.parametrize("shown", [None, ()])
-def test_expected_value_in_a_variable_of_a_trusted_class_is_a_doubt_without_a_solution(
-    tmp_path, field, code, doubts, shown
+def test_expected_value_in_a_variable_of_a_trusted_class_is_guarded_without_a_solution(
+    tmp_path, field, code, guarded, shown
 ):
     test = f"class CalcTest {{ @org.junit.jupiter.api.Test void a() {{ {code} }} }}"
     files = {"CalcTest.java": test, "Money.java": f"class Money {{ {field}; }}"}
     settings = "provided_files: [Money.java]"
-    assert len(list_causes(protect(read(tmp_path, files, settings, shown)))) == doubts
+    assignment = protect(read(tmp_path, files, settings, shown))
+    assert (create_policy(assignment, ()).allowed, list_causes(assignment)) == (
+        ("Money.class",) * guarded,
+        [],
+    )
 
 
 def test_without_a_solution_each_given_class_is_trusted_unless_it_is_named_like_one(tmp_path):
@@ -108,13 +108,20 @@ def test_helper_of_unit_tests_is_not_trusted_for_its_main_method(tmp_path):
     assert "Rows" not in protect(read(tmp_path, files, shown=())).settings.trusted
 
 
-@pytest.mark.parametrize(("users", "doubts"), [(1, 0), (2, 1)])
-def test_submissions_raise_a_doubt_about_a_helper_and_trust_nothing(tmp_path, users, doubts):
-    assignment = read_assignment(made(tmp_path, **PLAIN))
-    texts = ["class Calc { int due = Rows.due(); }"] * users + ["class Calc { }"]
-    survey = survey_submissions(assignment, [{"Calc.java": text} for text in texts])
-    assignment = trust.protect(resolve_roles(assignment, survey), survey)
-    assert (assignment.settings.trusted, len(assignment.warnings)) == (("Coin", "Money", "Util"), doubts)
+@pytest.mark.parametrize(
+    ("caller", "copies", "handed"),
+    [
+        ("Rows.due()", [PLAIN["Rows.java"]], {"Rows"}),
+        ("Rows.due()", ["class Rows { }"], set()),
+        ("Rows.due()", [], set()),
+        ("7", [PLAIN["Rows.java"]], set()),
+        ("new Demo().due", [PLAIN["Demo.java"]], set()),
+        ("new Demo().due", [PLAIN["Demo.java"], PLAIN["Rows.java"]], {"Demo", "Rows"}),
+    ],
+)
+def test_unchanged_copy_shows_that_a_student_was_handed_a_helper(tmp_path, caller, copies, handed):
+    assignment = protect(read(tmp_path, PLAIN | SOLUTION))
+    assert list_handed(assignment, [f"class Calc {{ int due = {caller}; }}", *copies]) == handed
 
 
 @pytest.mark.parametrize("solution", ['String text = "Rows";', "class Rows { } Rows rows;"])
@@ -143,8 +150,7 @@ def test_trusted_package_with_a_helper_is_refused(tmp_path):
             "students need",
         ),
         (PLAIN | SOLUTION | {"CalcSolution.java": "class CalcSolution extends Calc { }"}, None, "extends a"),
-        (PLAIN, (), "take values from Rows.java"),
-        (PROJECT, (), "take values from src/main/java/Rows.java"),
+        (UNMARKED, (), "take values from it"),
     ],
 )
 def test_first_answer_ends_the_doubt_about_a_class(tmp_path, files, shown, cause):
@@ -164,27 +170,13 @@ def test_reflecting_class_that_students_do_not_need_is_a_helper_without_a_doubt(
 
 
 @pytest.mark.parametrize(
-    ("settings", "written", "has_own_data"),
-    [("", "Calc Util", False), ("student_files: [Money.java, sizes.txt]", "Calc Coin Money Util", True)],
-)
-def test_exercise_locks_the_tests_files_that_the_solution_leaves_unchanged(
-    tmp_path, settings, written, has_own_data
-):
-    copies = {
-        f"solution/{name}": PLAIN[name] for name in ("Rows.java", "Money.java", "Coin.java", "Util.java")
-    }
-    assignment = protect(read(tmp_path, PROJECT | SOLUTION | copies, settings, ()))
-    assert sorted(assignment.list_types(Role.STUDENT)) == written.split()
-    assert assignment.can_replace(assignment.data[0]) is has_own_data
-    assert "Rows" not in assignment.settings.trusted
-
-
-@pytest.mark.parametrize(
     ("shown", "trusted", "notes"),
     [(("Money.java", "Coin.java"), {"Coin", "Money"}, 0), (("Rows.java",), {"Rows"}, 1)],
 )
 def test_stored_version_trusts_the_classes_that_students_see(tmp_path, shown, trusted, notes):
-    assignment = attrs.evolve(read(tmp_path, PLAIN | SOLUTION, shown=shown), solution=())
+    assignment = attrs.evolve(
+        read(tmp_path, PLAIN | {"solution/Calc.java": "class Calc { }"}, shown=shown), solution=()
+    )
     assignment = attrs.evolve(assignment, settings=replace(assignment.settings, protected=True))
     unprotected = Rubric(assignment, ())
     rubric = protect_stored(attrs.evolve(unprotected, policy=Policy(True)))
@@ -211,7 +203,10 @@ def test_stored_version_gets_its_guard_or_a_note(tmp_path, strict, had_solution,
 
 
 def test_stored_version_has_a_note_about_each_class_that_its_solution_may_have_resembled(tmp_path):
-    files = {"Op.java": "interface Op { }", "CalcTest.java": TEST + " class Other implements Op { }"}
+    files = {
+        "Op.java": "interface Op { int of(); }",
+        "CalcTest.java": TEST + " class Other implements Op { }",
+    }
     assignment = read(tmp_path, files, shown=("Op.java",))
     (note,) = protect_stored(Rubric(assignment, (), policy=Policy(True), is_from_solution=True)).warnings
     assert "Other" in note

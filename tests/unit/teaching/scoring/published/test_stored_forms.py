@@ -40,7 +40,11 @@ STORED_VALUES = {
     "NOT_IN_SOLUTION": "the solution does not have it",
     "USED_BY_SOLUTION": "the solution uses it",
     "STARTED_BY_SOLUTION": "the solution's run starts it",
-    "READS_FILES_FOR_TESTS": "the tests read files with it",
+    "STARTER_CODE": "nothing shows that it is complete",
+    "SUPPORTS_TESTS": "the tests of other classes use it",
+    "HAS_TEST_VALUES": "it may have the tests' values",
+    "UNTESTED": "no test relies on it",
+    "PROJECT_INTERFACE": "an interface of a project",
     "REFERENCE": "a reference solution",
     "ONLY_HIDDEN": "the solution needs it only in hidden tests",
     "ONLY_HIDDEN_CASES": "the solution needs it only in hidden input/output tests",
@@ -176,3 +180,12 @@ def test_a_file_with_an_unknown_reason_is_secret():
 def test_a_shown_file_with_an_unknown_reason_stays_readable():
     assignment = store(FileReason.UNKNOWN, FUTURE, shown=("key.txt",))
     assert list_readers(assignment) == {"unit tests", "first", "second"}
+
+
+def test_only_the_exercises_of_earlier_releases_prefer_run():
+    today = Environment(JavaSettings(), "", 10)
+    earlier = msgspec.msgpack.encode(["assignment.Environment", {**read_fields(today), "identity": ""}])
+    assert [*read_fields(today)] == ["java", "identity", "files_max"]
+    assert CODEC.decode(CODEC.encode(today)) == today
+    assert CODEC.decode(earlier).prefers_run
+    assert CODEC.encode(CODEC.decode(earlier)) == earlier

@@ -9,7 +9,6 @@ from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.protection import create_policy
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
-from cluster.teaching.scoring.points.source_roles import resolve_roles, survey_submissions
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
 from cluster.teaching.scoring.tasks.requests import Requests
 from tests.support.folders import made
@@ -24,6 +23,7 @@ PROJECT = {
     "src/test/java/shop/TillTest.java": "package shop; class TillTest { Money m; @Test void adds() { } }",
     "solution/Till.java": "package shop; class Till { int solved; }",
 }
+OWN_MONEY = "confirmed: [own shop/Money.java]"
 SUBMISSION = {
     "shop/Till.java": "package shop; class Till { }",
     "shop/Money.java": f"{MONEY} class Forged {{ }}",
@@ -40,7 +40,7 @@ def build(assignment, sources):
 
 
 def test_without_protection_a_students_version_replaces_a_fallback_class(tmp_path):
-    own, supplied, notes = build(read(tmp_path), SUBMISSION)
+    own, supplied, notes = build(read(tmp_path, OWN_MONEY), SUBMISSION)
     assert (own, "shop/Money.java" in supplied, notes) == (SUBMISSION, False, ())
 
 
@@ -69,16 +69,7 @@ def test_provided_resource_is_locked_and_replaces_the_students_version(tmp_path)
 def test_backup_of_a_test_is_not_sent(tmp_path):
     made(tmp_path, **{"src/test/java/shop/TillTest.java.orig": "secret"})
     _own, supplied, _notes = build(read(tmp_path), SUBMISSION)
-    assert [*supplied] == ["shop/TillTest.java"]
-
-
-def test_one_students_scratch_class_leaves_the_starter_code_to_the_students(tmp_path):
-    files = {"Calc.java": "class Calc { }", "WeekTest.java": "class WeekTest { Calc c; @Test void a() { } }"}
-    assignment = read_assignment(made(tmp_path, **files))
-    solved = {"Calc.java": "class Calc { int solved; }"}
-    survey = survey_submissions(assignment, [solved, solved, {**solved, "Test.java": "class Test { }"}])
-    own, _supplied, _notes = build(resolve_roles(assignment, survey), solved)
-    assert own == solved
+    assert [*supplied] == ["shop/Money.java", "shop/TillTest.java"]
 
 
 def test_file_that_is_also_a_folder_is_left_out_with_a_remark(tmp_path):
@@ -93,7 +84,7 @@ def test_file_that_is_also_a_folder_is_left_out_with_a_remark(tmp_path):
 def test_source_whose_path_the_gateway_would_refuse_is_left_out_with_a_remark(tmp_path):
     name = "A" * 300
     own, _supplied, notes = build(
-        read(tmp_path), {**SUBMISSION, f"{name}.java": f"public class {name} {{ }}"}
+        read(tmp_path, OWN_MONEY), {**SUBMISSION, f"{name}.java": f"public class {name} {{ }}"}
     )
     assert (own, notes) == (
         SUBMISSION,
@@ -103,7 +94,7 @@ def test_source_whose_path_the_gateway_would_refuse_is_left_out_with_a_remark(tm
 
 def test_students_suite_of_the_protected_tests_is_not_sent(tmp_path):
     suite = "package shop; import org.junit.runners.Suite; @Suite.SuiteClasses(TillTest.class) class All { }"
-    assignment = read(tmp_path, "protected: true")
+    assignment = read(tmp_path, f"protected: true\n{OWN_MONEY}")
     requests = Requests(assignment, ENVIRONMENT).configure(create_policy(assignment, ()))
     (task,), _notes = requests.tasks(Contents({**SUBMISSION, "shop/All.java": suite}, {}, ()))
     assert [*task.request.files] == [*SUBMISSION]
