@@ -15,6 +15,11 @@ _NAME = re.compile(PROPERTY_NAME)
 _APPLIED = ("user.language", "user.country", "user.timezone")
 """Start-up properties that the worker applies to a running JVM."""
 
+TYPED_INPUT = {"javacluster.input": "typed"}
+"""Standard input delivers one line for each read, as a terminal does."""
+REVERSED_ORDER = {"javacluster.order": "reversed"}
+"""`Set.of` and `Map.of` iterate in the opposite order."""
+
 _UTF_8 = ("UTF-8", "UTF8")
 _FIXED = {
     **dict.fromkeys(("file.encoding", "stdout.encoding", "stderr.encoding"), _UTF_8),
@@ -48,6 +53,8 @@ def property_error(name: str, value: str) -> str:
         return f"a name has 1 to {PROPERTY_NAME_MAX} printable ASCII characters, without spaces and `=`"
     if len(value) > PROPERTY_VALUE_MAX or "\0" in value:
         return f"a value has at most {PROPERTY_VALUE_MAX} characters, and no NUL"
+    if {name: value} in (TYPED_INPUT, REVERSED_ORDER):
+        return ""
     if name.startswith("-D"):
         return "write the name without `-D`"
     if name in _FIXED and not already_holds(name, value):

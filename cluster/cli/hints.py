@@ -132,6 +132,8 @@ def _format_remedy(hint: Hint) -> str:
             return f"This cluster has no such version: use Java {used} features only."
         case hints.RELEASE_TOO_LOW, {"needed": needed}:
             return f"Raise the release to {needed}, where --release or the build file sets it."
+        case hints.PREVIEW_FEATURE, _:
+            return "Switch them on with `javacluster run --preview`, or in the build file."
         case hints.SEVERAL_MAINS, _:
             return "Or choose one with --main-class NAME."
         case hints.OTHER_MAIN, _:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Callable, Collection, Iterator
 from itertools import chain
 from typing import Any, NamedTuple
@@ -23,6 +24,14 @@ ALIASED_CHARACTERS_MAX = 32_000_000
 _MERGE_TAG = "tag:yaml.org,2002:merge"
 _SET_TAG = "tag:yaml.org,2002:set"
 _CITED_MAX = 60
+
+_INVISIBLE = r"[\u00a0\u00ad\u1680\u2000-\u200f\u202f\u205f\u2060\u3000\ufeff]"
+_INVISIBLE_IN_SYNTAX = re.compile(
+    rf"(?:-|[\w.-]+:|[\w.-]+(?={_INVISIBLE}+:))?"
+    rf"(?P<character>{_INVISIBLE})"
+)
+"""Such a character where an author means white space: as indentation, after a dash, or beside a key's colon.
+Inside a text it is a character like any other, as in French `Attention : …`."""
 
 _NUMBER_BITS_MAX = 14_284
 """A longer number stays a text, because Python refuses to print more than 4,300 digits, even in a message."""
@@ -65,6 +74,18 @@ class _Loader(yaml.SafeLoader):
         if self.flow_level >= DEPTH_MAX:
             raise RecursionError
         super().fetch_flow_collection_start(TokenClass)
+
+    def fetch_plain(self) -> None:
+        """Refuse a special space or an invisible character that YAML would take for a part of a key."""
+        found = _INVISIBLE_IN_SYNTAX.match(self.buffer, self.pointer) if self.allow_simple_key else None
+        if found:
+            character = found["character"]
+            raise ConfigError(
+                f"not YAML: line {self.line + 1} has the invisible character U+{ord(character):04X} "
+                f"({unicodedata.name(character).lower()}), as in text that was copied from a web page: "
+                "type the line again with ordinary spaces"
+            )
+        super().fetch_plain()  # type: ignore[no-untyped-call]
 
     def construct_scalar(self, node: Any) -> Any:
         """Return a scalar as text; an escaped half of a surrogate pair raises ValueError."""

@@ -20,7 +20,7 @@ from cluster.gateway.auth.tokens import Caller, Header, bearer
 from cluster.gateway.compat.routes import OPEN_TO_PAGES, compat_interfaces
 from cluster.gateway.core_bridge import JobResponse, SubmitOptions
 from cluster.gateway.extension import ExtensionFactory
-from cluster.gateway.hints.finder import IN_LIBRARY_HINT, find_hints, format_first
+from cluster.gateway.hints.finder import find_hints
 from cluster.gateway.parsing.headers import parse_cache_control
 from cluster.gateway.parsing.lost_line_ends import hint_for
 from cluster.gateway.parsing.source_request import read_source
@@ -39,7 +39,8 @@ from cluster.gateway.routes.v1 import Api
 from cluster.gateway.server.plain_http import OWNER_NEEDS_HTTPS, is_from_this_host
 from cluster.gateway.server.requests import body_of, correlation_of, sender_of
 from cluster.ids import Role
-from cluster.wire.hints import BARE_STATEMENTS, NEWER_JAVA, RELEASE_TOO_LOW
+from cluster.wire import hints
+from cluster.wire.hints import Hint
 from cluster.wire.jobs import JobResult, Program, Verdict
 
 _SOURCE = describe_body({"text/x-java-source": {"type": "string", "minLength": 1}})
@@ -148,10 +149,7 @@ class GatewaySite(NodeSite):
         ):
             return lost_line_ends
         found = find_hints(result, self._context.view) if isinstance(result, JobResult) else ()
-        if statements := next((each for each in found if each.code == BARE_STATEMENTS), None):
-            return f"Hint: {statements.message}\n"  # its remedy is a field of `/v1`
-        hint = format_first(found, {NEWER_JAVA, RELEASE_TOO_LOW, *IN_LIBRARY_HINT})
-        return f"Hint: {hint}\n" if hint else ""
+        return _format_hint(found)
 
     def check_early(self, path: bytes, header: Header, address: str = "") -> Reply | Caller | None:
         """Read programs only of senders that may send them, and no faster than they may."""
@@ -220,3 +218,23 @@ def gateway_resource(
     """Build the resource that a gateway's HTTP port serves."""
     site = GatewaySite(gateway, extensions)
     return RootResource(site, site.klein.resource())
+
+
+def _format_hint(found: Iterable[Hint]) -> str:
+    """Return the last line of a response of `/compileandrun`. That route has no options to name."""
+    for hint in found:
+        match hint.code, hint.parameters:
+            case hints.NEWER_JAVA, {"java": java}:
+                remedy = f"This cluster has Java {java}: use `POST /v1/run` with the option `java`."
+            case hints.LIBRARY_LACKS, _:
+                remedy = "If the code is right for another version, send that jar to `POST /v1/run`."
+            case hints.PREVIEW_FEATURE, _:
+                remedy = "Use `POST /v1/run` with the option `java.preview`."
+            case hints.BARE_STATEMENTS, _:
+                remedy = ""
+            case hints.NEWER_JAVA | hints.JUNIT_LACKS, _:
+                remedy = hint.remedy
+            case _:
+                continue
+        return f"Hint: {hint.message} {remedy}".rstrip() + "\n"
+    return ""

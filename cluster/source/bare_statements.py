@@ -9,6 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+import attrs
+
 from cluster.source.lexer import WORD, mask_code
 from cluster.source.top_level_parts import (
     ACCESS_MODIFIERS,
@@ -79,8 +81,11 @@ def wrap_statements(source: str, class_name: str, *, shares_all: bool = False) -
     class_end.add("}", last_offset)
     # An unclosed brace reaches to the end of the source, so the last part must not be followed by others.
     if parts and parts[-1].is_class_or_method:
-        return join_sections([header, main_header, body, members, class_end])
-    return join_sections([header, members, main_header, body, class_end])
+        wrapped = join_sections([header, main_header, body, members, class_end])
+    else:
+        wrapped = join_sections([header, members, main_header, body, class_end])
+    inferred = {name for part in parts if part.has_inferred_type for name in part.list_names()}
+    return attrs.evolve(wrapped, unshared=frozenset(inferred & shared_names))
 
 
 def _declare_main(parts: Sequence[Part]) -> str:

@@ -38,11 +38,16 @@ class Copy:
 
 @attrs.frozen
 class WrappedSource:
-    """A compilation unit made of bare statements; it has an origin for each line."""
+    """A compilation unit made of bare statements; it has an origin for each line.
+
+    Attributes:
+        unshared: variables that a method or class mentions, but that stay local because they have `var`.
+    """
 
     text: str
     origins: tuple[Origin, ...]
     copies: tuple[Copy, ...]
+    unshared: frozenset[str] = frozenset()
 
 
 def count_units(text: str) -> int:

@@ -11,6 +11,8 @@ if the cluster has a suitable JDK."""
 RELEASE_TOO_LOW = "release_too_low"
 """The JDK has the feature, but the option `release` is lower. Parameters: the releases `needed` and
 `used`."""
+PREVIEW_FEATURE = "preview_feature"
+"""The program uses a preview feature or a preview API of its JDK, and `java.preview` is not set."""
 LIBRARY_LACKS = "library_lacks"
 """The cluster's version of a library lacks an API. Parameters: `library` and `version`. See
 docs/reference/http/files.md#the-clusters-libraries."""
@@ -36,6 +38,9 @@ removes the hint."""
 BARE_STATEMENTS = "bare_statements"
 """The program has statements outside any method, and no entry point. See
 docs/reference/running.md#bare-statements."""
+LOCAL_VAR = "local_var"
+"""Beside bare statements, a method or class uses a variable that was declared with `var`. Parameter: the
+variable's `name`."""
 COMPACT_CLASS = "compact_class"
 """A test or another source names the class of a compact source file. Parameter: the class's `name`."""
 NEEDS_DISPLAY = "needs_display"

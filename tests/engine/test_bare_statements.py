@@ -96,3 +96,9 @@ def test_a_statement_beside_an_entry_point_stays_an_error(java):
     outcome = run(java, {"": "class A { public static void main(String[] a) {} }\nSystem.exit(0);"})
     assert outcome.verdict is Verdict.COMPILE_ERROR
     assert outcome.compilation.hints == ()
+
+
+def test_a_method_that_uses_a_variable_with_var_gets_the_rule(java):
+    source = "var rate = 3;\nint cost(int n) { return n * rate; }\nSystem.out.print(cost(2));"
+    (hint,) = run(java, {"": source}).compilation.hints
+    assert (hint.code, hint.parameters, hint.line) == ("local_var", {"name": "rate"}, 2)

@@ -63,3 +63,34 @@ def test_last_steps_of_a_random_program_reach_its_end(java):
         throw new Error(); } }"""
     trace = read_trace(java.outcome(create_traced(source, steps=10, keeps_last=True)))
     assert (trace.steps[-1].event, trace.cut) == ("exception", ())
+
+
+def run_with(java, body, properties=(), **fields):
+    source = (
+        f"{IMPORTS} public class Main {{ public static void main(String[] a) throws Exception {{{body}}} }}"
+    )
+    program = Program((Source("Main.java", source),), limits=LIMITS, options=Options(properties=properties))
+    return [run.stdout.decode() for run in java.outcome(msgspec.structs.replace(program, **fields)).runs]
+
+
+def test_set_of_and_map_of_have_one_order_that_a_property_reverses(java):
+    body = """for (int size = 2; size < 12; size++) {
+        Map<String, Integer> prices = new HashMap<>();
+        for (int n = 0; n < size; n++) prices.put("key" + n, n);
+        System.out.println(String.join(" ", Map.copyOf(prices).keySet()));
+        System.out.println(String.join(" ", Set.copyOf(prices.keySet())));
+        System.out.println(String.join(" ", Set.copyOf(prices.keySet()).toArray(new String[0]))); }"""
+    (usual,) = set(run_with(java, body, inputs=(Input(),) * 4))
+    (backwards,) = run_with(java, body, (("javacluster.order", "reversed"),))
+    assert len(usual.splitlines()) == 30
+    assert [line.split()[::-1] for line in backwards.splitlines()] == [*map(str.split, usual.splitlines())]
+
+
+@pytest.mark.parametrize("sharing", [Sharing.OFF, Sharing.ON])
+def test_typed_input_leaves_each_reader_its_line(java, sharing):
+    body = """var lines = new java.io.BufferedReader(new java.io.InputStreamReader(System.in));
+        System.out.print(new Scanner(System.in).nextInt() + lines.readLine());
+        System.out.print(new Scanner(System.in).next());"""
+    inputs = (Input(stdin="3\né\nend".encode()),) * 3
+    typed = (("javacluster.input", "typed"),)
+    assert run_with(java, body, typed, inputs=inputs, sharing=sharing) == ["3éend"] * 3

@@ -14,7 +14,8 @@ from cluster.errors import RemoteProtocolError
 from cluster.java.compile.bytecode import CannotInsert, Hook, Member, insert_hooks
 from cluster.java.compile.calls import read_calls
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
-from cluster.java.compile.entry_point import Entry, NoEntry, choose
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Entry, Search, choose
 from cluster.java.compile.line_numbers import read_lines
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.compile.sharing_guards import add_guards
@@ -60,11 +61,11 @@ def class_file(data: bytes) -> None:
     try:
         found = parse(data)
     except MalformedClass:
-        require(isinstance(choose([data]), NoEntry), "there is nothing to start")
+        require(isinstance(choose([data], Search()), NoEntry), "there is nothing to start")
         return
     _plain(found)
     for wanted in ("", found.name, "a.B"):
-        chosen = choose([data], wanted)
+        chosen = choose([data], Search(wanted))
         require(isinstance(chosen, Entry | NoEntry), "a decision")
         if isinstance(chosen, Entry):
             require(chosen == Entry(found.name, chosen.kind), "of the class that is there")
@@ -145,7 +146,7 @@ def answer(data: bytes) -> None:
             found = decode_response(one)
         except RemoteProtocolError:
             continue
-        chosen = choose(found.classes.values())
+        chosen = choose(found.classes.values(), Search())
         require(isinstance(chosen, Entry | NoEntry), "a decision")
 
 
@@ -159,7 +160,7 @@ def an_answer(classes: dict[str, bytes], diagnostics: int = 0) -> bytes:
         _packed(b"A.java") + struct.pack(">II", 3, 7) + _packed(b"error") + _packed(b"code") + _packed(b"no")
     )
     parts = [struct.pack(">IB", 1, 0), _packed(b""), struct.pack(">I", diagnostics), one * diagnostics]
-    parts += [_packed(b"text"), struct.pack(">III", 0, 0, len(classes))]
+    parts += [_packed(b"text"), _packed(b""), struct.pack(">III", 0, 0, len(classes))]
     parts += [_packed(name.encode()) + _packed(data) for name, data in classes.items()]
     parts.append(struct.pack(">I", 0))
     return _packed(b"".join(parts))

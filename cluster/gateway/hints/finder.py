@@ -26,6 +26,11 @@ IN_HINT = frozenset({hints.NEWER_JAVA, hints.RELEASE_TOO_LOW, hints.NULL_CONSOLE
 """Codes for the field `hint`. Clients rely on this documented list: new codes go only into `hints`."""
 IN_LIBRARY_HINT = frozenset({hints.LIBRARY_LACKS, hints.JUNIT_LACKS})
 
+_PREVIEW_ERRORS = frozenset(
+    f"compiler.err.{key}"
+    for key in ("is.preview", "preview.feature.disabled", "preview.feature.disabled.plural")
+)
+
 _NULL_CONSOLE = 'java.lang.NullPointerException: Cannot invoke "java.io.Console.'
 _CONSOLE_HINT = Hint(
     hints.NULL_CONSOLE,
@@ -38,7 +43,7 @@ def find_hints(outcome: JobResult, view: View) -> tuple[Hint, ...]:
     compilation = outcome.compilation or Compilation()
     # javac takes bare statements for members of a compact source file, but no JDK would compile them.
     has_statements = any(hint.code == hints.BARE_STATEMENTS for hint in compilation.hints)
-    newer_java = [] if has_statements else _find_newer_java(compilation)
+    newer_java = [] if has_statements else _find_newer_java(compilation) or _find_preview(compilation)
     found = [*newer_java, *find_display_hints(outcome), *compilation.hints]
     if outcome.message.startswith(_NULL_CONSOLE):
         found.insert(0, _CONSOLE_HINT)
@@ -66,6 +71,15 @@ def _find_newer_java(compilation: Compilation) -> list[Hint]:
         return []
     code = hints.NEWER_JAVA if feature.release > jdk else hints.RELEASE_TOO_LOW
     return [Hint(code, describe_need(feature, jdk), {"needed": feature.release, "used": jdk})]
+
+
+def _find_preview(compilation: Compilation) -> list[Hint]:
+    errors = (each for each in compilation.diagnostics if each.severity == "error")
+    error = next((each for each in errors if each.code in _PREVIEW_ERRORS), None)
+    if error is None:
+        return []
+    message = f"This is only a preview in Java {feature_release(compilation.java)}, and previews are off."
+    return [Hint(hints.PREVIEW_FEATURE, message, file=error.file, line=error.line)]
 
 
 def _offer_jdk(hint: Hint, view: View) -> Hint:
@@ -105,6 +119,8 @@ def _format_remedy(hint: Hint) -> str:
             )
         case hints.RELEASE_TOO_LOW, _:
             return "Raise or remove the option `release`."
+        case hints.PREVIEW_FEATURE, _:
+            return "Set `java.preview` to `true`."
         case hints.BARE_STATEMENTS, _:
             return "Or, without unit tests, set `java.statements` to `true`."
         case hints.SEVERAL_MAINS, _:

@@ -18,26 +18,6 @@ _CHARACTERS_MAX = 300
 _CARET = "\0"
 _HTML_ENTITY = re.compile(r'^[^"\n]*&(?:lt|gt|amp|quot|#\d+);.*\n *\^', re.MULTILINE)
 
-_PACKAGES = {
-    name: package
-    for package, names in {
-        "java.util": (
-            "ArrayDeque ArrayList Arrays Collection Collections Comparator Deque HashMap HashSet "
-            "InputMismatchException Iterator LinkedList List Locale Map Objects Optional PriorityQueue Queue "
-            "Random Scanner Set Stack TreeMap TreeSet"
-        ),
-        "java.io": (
-            "BufferedReader BufferedWriter File FileNotFoundException FileReader FileWriter IOException "
-            "InputStreamReader PrintWriter"
-        ),
-        "java.math": "BigDecimal BigInteger",
-        "java.nio.file": "Files Path Paths",
-        "java.text": "DecimalFormat NumberFormat",
-        "java.time": "LocalDate LocalDateTime LocalTime",
-        "java.util.stream": "Collectors IntStream Stream",
-    }.items()
-    for name in names.split()
-}
 _PARSERS = {"int": "Integer.parseInt", "long": "Long.parseLong", "double": "Double.parseDouble"}
 
 
@@ -51,6 +31,7 @@ class _Rule:
         text: the hint's message. It is formatted with the named groups of both patterns.
         message: a pattern for javac's message.
         line: a pattern for the source line, in which `‸` stands for javac's caret.
+        needs_package: the rule applies only if the JDK has a class of the unknown name, in `{package}`.
     """
 
     keys: str
@@ -58,6 +39,7 @@ class _Rule:
     text: str
     message: str = ""
     line: str = ""
+    needs_package: bool = False
 
     def match(self, key: str, message: str, line: str) -> dict[str, str] | None:
         """Return the named groups if the rule applies."""
@@ -106,9 +88,17 @@ _RULES = (
     _Rule(
         _NAME,
         "missing_import",
-        "Java's class `{name}` needs an import. Add `import {package}.{name};` at the top of the file.",
-        rf"symbol: +(?:class|variable) (?P<name>{'|'.join(_PACKAGES)})\b",
+        "No class `{name}` is known here. If you mean Java's, add `import {package}.{name};` at the top of "
+        "the file.",
+        r"symbol: +(?:class|variable) (?P<name>\w+)",
         _UNQUALIFIED,
+        needs_package=True,
+    ),
+    _Rule(
+        "package.not.visible",
+        "incubator_module",
+        "`{name}` is in an incubator module of the JDK. Such modules are not available here.",
+        r"^package (?P<name>jdk\.incubator\.\w+)",
     ),
     _Rule(
         _NAME,
@@ -371,9 +361,10 @@ def explain_first_error(compilation: Compilation) -> Hint | None:
         return None
     key = error.code.removeprefix("compiler.err.")
     message = error.message[:_CHARACTERS_MAX]
+    package = compilation.missing_package
     for rule in _RULES:
-        if (groups := rule.match(key, message, line)) is not None:
-            text = rule.text.format_map(groups | _derive_words(groups))
+        if (package or not rule.needs_package) and (groups := rule.match(key, message, line)) is not None:
+            text = rule.text.format_map({**groups, **_derive_words(groups), "package": package})
             return Hint(rule.code, text, dict(groups), error.file, error.line)
     return None
 
@@ -408,7 +399,6 @@ def _derive_words(groups: dict[str, str]) -> dict[str, str]:
     return {
         "capitalized": name.capitalize(),
         "point": groups.get("point", "").upper(),
-        "package": _PACKAGES.get(name, ""),
         "parser": _PARSERS.get(type_name, ""),
         "wrapper": {"int": "Integer", "char": "Character"}.get(type_name, type_name.capitalize()),
         "comparison": "==" if type_name.islower() else "equals(...)",

@@ -49,7 +49,6 @@ from cluster.gateway.mcp.tools import (
 )
 from cluster.gateway.mcp.traces import format_trace
 from cluster.version import __version__
-from cluster.wire.hints import OTHER_MAIN
 
 _log = logging.getLogger(__name__)
 
@@ -154,22 +153,13 @@ async def _find_jars(names: Sequence[str], folder: Folder | None) -> dict[str, D
 async def _run_main(
     cluster: Cluster, request: RunRequest, arguments: RunJava | RunJUnit, context: Any
 ) -> ProgramResult:
-    """Run a request with the fitting display, unless the call chooses one, and with bare statements allowed.
-
-    If `run()` of a class started although it has a `main`, start that, as `java` does.
-    """
+    """Run a request with the fitting display, unless the call chooses one. Bare statements are allowed."""
     if isinstance(arguments, RunJava) and not (arguments.display or arguments.compile_only):
         request = set_display(request, choose_display(request, arguments.texts().values()))
     if not request.unit_tests:
         java = msgspec.structs.replace(request.java, statements=True)
         request = msgspec.structs.replace(request, java=java)
-    result = await _insisted(cluster, request, context)
-    started = result.compilation.main_class if result.compilation else ""
-    if any(
-        hint.code == OTHER_MAIN and hint.parameters["main_class"] == started for hint in result.hints or ()
-    ):
-        return await _insisted(cluster, msgspec.structs.replace(request, main_class=started), context)
-    return result
+    return await _insisted(cluster, request, context)
 
 
 def _format(result: ProgramResult, arguments: RunJava | RunJUnit) -> Answer | JUnitAnswer:

@@ -8,7 +8,7 @@ from cluster.gateway.parsing.headers import media_type
 from cluster.gateway.problems import BadRequest, HttpProblem
 from cluster.limits import Limits
 from cluster.text_files import NotText, text_of
-from cluster.wire.jobs import Program, Source
+from cluster.wire.jobs import Options, Program, Source
 
 CONTENT_TYPE = "text/x-java-source"
 
@@ -45,7 +45,7 @@ def read_source(
         raise HttpProblem(
             HTTPStatus.REQUEST_ENTITY_TOO_LARGE, f"the source is larger than {source_bytes} bytes in UTF-8"
         )
-    return Program(sources=(Source("", text),), limits=limits)
+    return Program(sources=(Source("", text),), limits=limits, options=Options(prefers_run=True))
 
 
 def decode_text(body: bytes) -> str:

@@ -18,7 +18,8 @@ from twisted.logger import Logger
 
 from cluster.java.assist.analyzer_process import CRASHED, DROPPED, AnalyzerProcess, PendingQuery
 from cluster.java.compile.declaration_line import locate_hint
-from cluster.java.compile.entry_point import NoEntry, choose
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Search, choose
 from cluster.java.compile.library_errors import refuse_lombok
 from cluster.java.compile.pool_width import PoolWidth
 from cluster.java.compile.wrapped_program import WrappedProgram, wrap_program
@@ -179,7 +180,7 @@ def _decode_response(sources: Sequence[Source], wrapped: WrappedProgram | None, 
 
 def _check_main(classes: Sequence[bytes], sources: Sequence[Source]) -> tuple[Hint, ...]:
     """Return the hint with which a run refuses a `main`. A project without one may be meant for tests."""
-    chosen = choose(classes, files=[source.name for source in sources])
+    chosen = choose(classes, Search(), files=[source.name for source in sources])
     if isinstance(chosen, NoEntry) and chosen.hint.code in {WRONG_MAIN, SHORT_MAIN}:
         return (locate_hint(chosen, sources),)
     return ()

@@ -78,6 +78,7 @@ class ClassFile:
         release: the JDK release that the file's version stands for: 17, 25, ...
         source: name of the source file, without folders; empty where the class file does not say.
         previews: whether it uses preview features of that release.
+        interfaces: binary names of the interfaces that it implements or extends directly.
     """
 
     name: str
@@ -88,6 +89,7 @@ class ClassFile:
     release: int = 0
     source: str = ""
     previews: bool = False
+    interfaces: tuple[str, ...] = ()
 
 
 class ByteCursor:
@@ -257,7 +259,11 @@ def parsing(data: bytes) -> Generator[None, None, ClassFile]:
     this = pool.class_name(cursor.u2())
     superclass_index = cursor.u2()
     superclass = pool.class_name(superclass_index) if superclass_index else ""
-    cursor.take(2 * cursor.u2())
+    interfaces = []
+    for _ in range(cursor.u2()):
+        interfaces.append(pool.class_name(cursor.u2()))
+        if cursor.pauses():
+            yield
     for _ in range(cursor.u2()):
         cursor.take(6)
         yield from read_attributes(cursor, pool, ())
@@ -268,7 +274,8 @@ def parsing(data: bytes) -> Generator[None, None, ClassFile]:
             methods.append(method)
     release = max(major - _BEFORE_JAVA_1, 0)
     nested, source = yield from _class_attributes(cursor, pool, this)
-    return ClassFile(this, superclass, flags, nested, tuple(methods), release, source, minor == _PREVIEWS)
+    previews = minor == _PREVIEWS
+    return ClassFile(this, superclass, flags, nested, (*methods,), release, source, previews, (*interfaces,))
 
 
 def beginning(cursor: ByteCursor, pool: Pool) -> Generator[None, None, tuple[int, int]]:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 import msgspec
 
-from cluster.java.compile.entry_point import NoEntry
+from cluster.java.compile.entry_errors import NoEntry
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import Source
 

@@ -15,7 +15,8 @@ from twisted.internet.interfaces import IReactorTime
 from twisted.internet.task import Cooperator
 
 from cluster.java.compile.classfile import MalformedClass
-from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Entry, Search, choosing
 from cluster.java.compile.inspector_pool import InspectorPool, Work
 from cluster.java.compile.nondeterminism import detect_nondeterminism
 from cluster.java.compile.pool_width import GrowthBudget
@@ -43,17 +44,17 @@ class EntryFinder:
         self._cooperator = Cooperator(scheduler=partial(clock.callLater, 0.0))
 
     async def choose(
-        self, answer: CompilerResponse, wanted: str, files: Sequence[str] = ("",), expected: str = ""
+        self, answer: CompilerResponse, search: Search, files: Sequence[str] = ("",)
     ) -> Entry | NoEntry:
         """Choose like `entry_point.choose`; at once if the result is cached or the classes are few.
 
         Sets `answer.varies`, too.
         """
-        key = repr((wanted, expected))
+        key = repr(search)
         if cached := answer.chosen.get(key):
             return cached
         classes = tuple(answer.classes.values())
-        work = partial(choosing, classes, wanted, files, tuple(answer.beside.values()), expected)
+        work = partial(choosing, classes, search, files, tuple(answer.beside.values()))
         chosen = await self.complete(answer, work)
         if len(answer.chosen) >= CACHED_MAX:
             answer.chosen.clear()

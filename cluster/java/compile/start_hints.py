@@ -5,7 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from cluster.java.compile.entry_point import MAIN, NAMED_MAX, Entry
+from cluster.java.compile.entry_errors import NAMED_MAX
+from cluster.java.compile.entry_point import Entry
+from cluster.java.compile.main_methods import MAIN
 from cluster.source.lexer import blank_tokens
 from cluster.wire.hints import OTHER_MAIN, UNCHECKED_ASSERT, Hint
 from cluster.wire.jobs import Source

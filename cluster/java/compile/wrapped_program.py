@@ -17,7 +17,7 @@ from cluster.java.vm.protocol import CompilerResponse
 from cluster.source.bare_statements import find_first_statement, wrap_statements
 from cluster.source.declarations import find_identifiers, has_entry_point, is_class_name, read_declarations
 from cluster.source.wrapped_source import LINE_END, Origin, WrappedSource, count_units
-from cluster.wire.hints import Hint
+from cluster.wire.hints import LOCAL_VAR, Hint
 from cluster.wire.jobs import Compilation, Diagnostic, Program, Source
 from cluster.wire.queries import Cursor, QueryResult, RangeDiagnostic
 from cluster.wire.uses import ApiUse
@@ -26,6 +26,7 @@ SOURCES_MAX = 32 * 1024
 """Characters of all sources of a program with bare statements. They are scanned in one reactor turn."""
 
 _MESSAGE_START = re.compile(r"^(?=.+\.java:\d+: (?:error|warning): |\d+ (?:error|warning)s?$)", re.MULTILINE)
+_UNKNOWN_VARIABLE = re.compile(r"symbol: +variable ([\w$]+)")
 _ERROR_COUNT = re.compile(r"(\d+) errors\n")
 
 Located = TypeVar("Located", Hint, ApiUse)
@@ -116,7 +117,7 @@ class WrappedProgram:
         uses = compilation.uses
         if uses is not UNSET:
             uses = replace(uses, found=tuple(map(self._restore_line, uses.found)))
-        hints = tuple(map(self._restore_line, compilation.hints))
+        hints = tuple(map(self._restore_line, compilation.hints)) or self._explain_var(diagnostics)
         return (
             replace(compilation, diagnostics=diagnostics, text=text or answer.crash, hints=hints, uses=uses),
             attrs.evolve(answer, diagnostics=diagnostics, text=text, classes=classes),
@@ -125,6 +126,15 @@ class WrappedProgram:
     def restore_query(self, result: QueryResult) -> QueryResult:
         """Return the result of an editor's query with the author's lines."""
         return replace(result, diagnostics=tuple(dict.fromkeys(map(self._restore_range, result.diagnostics))))
+
+    def _explain_var(self, diagnostics: Sequence[Diagnostic]) -> tuple[Hint, ...]:
+        """Return a hint if the first error is a method's use of a variable that was declared with `var`."""
+        error = next((each for each in diagnostics if each.severity == "error"), None)
+        unknown = _UNKNOWN_VARIABLE.search(error.message) if error and error.file == self._file else None
+        if not (error and unknown and unknown[1] in self._wrapped.unshared):
+            return ()
+        message = f"Methods and classes can't use `{unknown[1]}`. Declare it with its type instead of `var`."
+        return (Hint(LOCAL_VAR, message, {"name": unknown[1]}, error.file, error.line),)
 
     def _find_origin(self, line: int) -> Origin:
         origins = self._wrapped.origins

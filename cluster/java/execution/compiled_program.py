@@ -9,8 +9,10 @@ import attrs
 import msgspec
 
 from cluster.java.compile.declaration_line import locate_hint
-from cluster.java.compile.entry_point import MAIN, Entry, NoEntry
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Entry, Search
 from cluster.java.compile.library_errors import add_jar_hint, refuse_lombok
+from cluster.java.compile.main_methods import MAIN
 from cluster.java.compile.module_warnings import add_module_warnings
 from cluster.java.compile.start_hints import describe_assertions, describe_other_mains, has_assertions
 from cluster.java.compile.wrapped_program import wrap_program
@@ -94,7 +96,8 @@ async def compile_program(work: JobRun) -> JobResult | CompiledProgram:
     if expected and not wanted and program.support is not None and not _is_compiled(expected, response):
         is_provided = await work.in_thread(provides, program.support, expected)
         wanted = expected if is_provided else ""
-    entry_point = await work.entry_finder.choose(response, wanted, files, expected)
+    search = Search(wanted, expected, program.options.prefers_run, work.toolchain.release)
+    entry_point = await work.entry_finder.choose(response, search, files)
     if isinstance(entry_point, NoEntry) and _may_be_in_jar(work, wanted, response):
         entry_point = Entry(wanted.replace("/", "."), MAIN)
     if isinstance(entry_point, NoEntry):

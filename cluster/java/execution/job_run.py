@@ -318,7 +318,9 @@ class JobRun:
         errors = [diagnostic for diagnostic in response.diagnostics if diagnostic.severity == "error"]
         if errors:
             hint = await self.in_thread(self._find_hint, errors, sources, options)
-            compilation = msgspec.structs.replace(compilation, hints=(hint,) if hint else ())
+            compilation = msgspec.structs.replace(
+                compilation, hints=(hint,) if hint else (), missing_package=response.missing_package
+            )
         return compilation, response
 
     def _find_hint(

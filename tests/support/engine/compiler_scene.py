@@ -45,7 +45,7 @@ class FakeProcess:
 
     def answer(self, status: int = SUCCEEDED) -> None:
         """Answer the last request."""
-        body = struct.pack(">IB", self.number(), status) + b"\0" * 28
+        body = struct.pack(">IB", self.number(), status) + b"\0" * 32
         self.fake.say(STDOUT, struct.pack(">I", len(body)) + body)
 
     def warm(self) -> None:

@@ -55,6 +55,11 @@ FURTHER = {
     ),
     "lower-case String": Case(main('string s = "a";'), "wrong_case", "`String`"),
     "lower-case System": Case(main('system.out.println("a");'), "wrong_case", "`System`"),
+    "any class of the JDK": Case(
+        main("Function<Long, Long> f;"), "missing_import", "java.util.function.Function"
+    ),
+    "the more common of two classes": Case(main("List<Long> all;"), "missing_import", "java.util.List"),
+    "a class that is not public": Case(main("Sink sink;"), "unknown_class", "`Sink`"),
     "class as a qualifier": Case(main("Arrays.sort(args);"), "missing_import", "java.util.Arrays"),
     "layout of NetBeans' form editor": Case(
         main("Object layout = new org.netbeans.lib.awtextra.AbsoluteLayout();"),

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from cluster.config import load, parse, tokens
+from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError
 
 
@@ -43,3 +44,23 @@ def test_recursive_alias_is_refused(tmp_path: Path) -> None:
     file.write_text("members: &a [*a, *a]\ncluster: &b {c: *b}\n")
     with pytest.raises(ConfigError, match="the alias in line 1 is part of its own value"):
         load(file)
+
+
+@pytest.mark.parametrize(
+    ("text", "line", "point"),
+    [
+        ("title:\u00a0Triple\nout_of: 10\n", 1, "00A0"),
+        ("limits:\n\u00a0\u00a0cpu_s: 1\n", 2, "00A0"),
+        ("hidden:\n  -\u202fa\n", 2, "202F"),
+        ("a: 1\n\u200bb: 2\n", 2, "200B"),
+        ("a: 1\nb\u00a0: 2\n", 2, "00A0"),
+    ],
+)
+def test_an_invisible_character_in_the_syntax_is_named_with_its_line(text, line, point):
+    with pytest.raises(ConfigError, match=rf"line {line} .*U\+{point}"):
+        read_yaml(text)
+
+
+@pytest.mark.parametrize("form", ["a: {}", "a: '{}'", "a: |-\n  {}", "\ufeffa: {}"])
+def test_a_special_space_inside_a_text_is_kept(form):
+    assert read_yaml(form.format("Note:\u00a0un\u00a0!")) == {"a": "Note:\u00a0un\u00a0!"}

@@ -19,7 +19,8 @@ from cluster.config import JavaSettings, SandboxSettings
 from cluster.errors import EnvironmentFault
 from cluster.java.compile import entry_finder
 from cluster.java.compile.compiler import Compiler
-from cluster.java.compile.entry_point import Entry, NoEntry
+from cluster.java.compile.entry_errors import NoEntry
+from cluster.java.compile.entry_point import Entry, Search
 from cluster.java.host import libraries
 from cluster.java.host.startup_steps import in_thread, next_part, step
 from cluster.java.jdk import find as jdk
@@ -259,7 +260,7 @@ def test_what_is_kept_of_where_a_program_starts_is_bounded() -> None:
     clock, told = Clock(), list[Entry | NoEntry]()
     chooser = entry_finder.EntryFinder(clock)
     for number in range(10 * entry_finder.CACHED_MAX):
-        Deferred.fromCoroutine(chooser.choose(found, f"C{number}")).addCallback(told.append)
+        Deferred.fromCoroutine(chooser.choose(found, Search(f"C{number}"))).addCallback(told.append)
         clock.advance(0)
     assert (len(told), len(found.chosen) <= entry_finder.CACHED_MAX) == (10 * entry_finder.CACHED_MAX, True)
     assert all(isinstance(each, NoEntry) for each in told)

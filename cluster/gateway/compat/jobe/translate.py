@@ -17,6 +17,7 @@ import msgspec
 
 from cluster.api.schemas import ARG_CHARACTERS_MAX, ARGS_MAX, FILES_MAX, MEMORY_MIN, STDIN_MAX
 from cluster.gateway.compat.java_options import read_options
+from cluster.gateway.compat.older_jdk import name_newer_feature
 from cluster.gateway.compat.submitted_files import is_source_name, size_error, with_support
 from cluster.gateway.core_bridge import JobResponse
 from cluster.gateway.parsing.data_files import InvalidFiles, data_files
@@ -147,7 +148,7 @@ def program_of(
         words = f"{size} bytes of source: at most {source_bytes} are allowed"
         raise HttpProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, words)
     files = _files(name, text, others, limits)
-    stdin = str(spec.get("input") or "").encode()
+    stdin = _write_as_php(spec.get("input")).encode()
     if len(stdin) > STDIN_MAX:
         raise BadRequest(f"The input has {len(stdin)} bytes: at most {STDIN_MAX} are allowed")
     try:
@@ -212,6 +213,7 @@ def result_of(response: JobResponse) -> RunResponse:
         text = (result.compilation.text if result.compilation else "") or result.message
         if outcome in {COMPILATION_ERROR, TIME_LIMIT}:
             text = text.replace(MAIN_CLASS_ADVICE, _OR_NAME_IT) or "The source does not compile"
+            text += name_newer_feature(result.compilation) if result.compilation else ""
             return RunResponse(response.job, COMPILATION_ERROR, cmpinfo=text)
         return RunResponse(response.job, outcome, stderr=text)
     run = result.runs[0]
@@ -261,6 +263,15 @@ def _option_text(given: Any) -> str:
     if isinstance(given, list):
         return " ".join(word for word in given if isinstance(word, str))
     return given if isinstance(given, str) else ""
+
+
+def _write_as_php(value: object) -> str:
+    """Return the text that PHP makes of a JSON value: `0` for 0, `2` for 2.0, `1` for true."""
+    if isinstance(value, bool):
+        return "1" if value else ""
+    if isinstance(value, int | float):
+        return str(value).removesuffix(".0")
+    return str(value or "")
 
 
 def _text(spec: Mapping[str, Any], name: str) -> str:
@@ -366,7 +377,7 @@ def split_runargs(given: object, ignored: Ignored) -> tuple[str, ...]:
         ValueError: the arguments cannot be passed; the message completes "The runargs ...".
     """
     words = given if isinstance(given, list) else [] if given is None else [given]
-    text = " ".join(map(str, words[: ARGS_MAX + 1]))
+    text = " ".join(map(_write_as_php, words[: ARGS_MAX + 1]))
     too_large = ValueError("are too many, too long, or hold a NUL")
     if len(words) > ARGS_MAX or len(text) > TEXT_MAX or "\0" in text:
         raise too_large
@@ -374,7 +385,7 @@ def split_runargs(given: object, ignored: Ignored) -> tuple[str, ...]:
         args = tuple(shlex.split(_QUOTED.sub(_unescape_expansions, text)))
     except ValueError:
         ignored("unbalanced quotes in runargs")
-        args = tuple(map(str, words))
+        args = tuple(map(_write_as_php, words))
     if len(args) > ARGS_MAX or any(len(arg) > ARG_CHARACTERS_MAX for arg in args):
         raise too_large
     if _SHELL_SYNTAX.search(_QUOTED.sub("_", text)):

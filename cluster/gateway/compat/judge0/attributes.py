@@ -308,7 +308,7 @@ def _source_text(reader: _Parser, source: bytes | None) -> str:
 
 
 class _Parser:
-    """Reads attributes as Rails would: numbers and booleans may be texts, and null means a missing one."""
+    """Reads attributes as Rails would: it converts between numbers, booleans and texts, and ignores null."""
 
     def __init__(self, given: Given, encoded: bool) -> None:
         self._given = given
@@ -333,8 +333,7 @@ class _Parser:
 
     def string(self, name: str) -> str:
         """A short text; empty for none."""
-        value = self._get(name)
-        return "" if value is None else str(value).strip()
+        return (self._get_text(name) or "").strip()
 
     def text(self, name: str) -> bytes | None:
         """A text that may be in base64; None for none."""
@@ -346,7 +345,7 @@ class _Parser:
 
     def wanted(self, name: str) -> bool:
         """A boolean; False for none."""
-        return str(self._get(name) or "").lower() in {"true", "1", "t", "yes", "on"}
+        return str(self._get(name) or "").lower() not in {"", "0", "f", "false", "off"}
 
     def number(
         self, name: str, default: float | None, least: float | None, most: float | None
@@ -369,12 +368,20 @@ class _Parser:
             return number
         return default
 
-    def _bytes(self, name: str, encoded: bool) -> bytes | None:
+    def _get_text(self, name: str) -> str | None:
         value = self._get(name)
-        if value is None:
+        if isinstance(value, list | dict):
+            # Judge0 drops such a value. Without its `expected_output`, a wrong answer would be accepted.
+            if value:
+                self.wrong(name, "is not a text")
             return None
-        if not isinstance(value, str):
-            self.wrong(name, "is not a text")
+        if isinstance(value, bool):
+            return "t" if value else "f"
+        return None if value is None else str(value)
+
+    def _bytes(self, name: str, encoded: bool) -> bytes | None:
+        value = self._get_text(name)
+        if value is None:
             return None
         if not encoded:
             return value.encode("utf-8", "replace")

@@ -20,6 +20,7 @@ from cluster.gateway.auth.tokens import Header
 from cluster.gateway.backlog_window import PATIENCE_S, BacklogWindow, WindowSemaphore
 from cluster.gateway.capacity import JOBS_PER_SLOT
 from cluster.gateway.compat.context import CompatContext
+from cluster.gateway.compat.older_jdk import SANDBOX_FUSION_JAVA, choose_release
 from cluster.gateway.compat.sandboxfusion import translate as fusion
 from cluster.gateway.compat.sandboxfusion.detached_calls import DetachedCalls
 from cluster.gateway.compat.sandboxfusion.translate import Call, Unprocessable
@@ -90,6 +91,7 @@ class SandboxFusion(Interface[CompatContext]):
             context.settings.source_bytes,
             ignored.append,
             protected=context.settings.compat.protected_tests,
+            java=choose_release(SANDBOX_FUSION_JAVA, context.default_version, context.releases()),
         )
         try:
             call = await context.offload(request, len(body), translate)

@@ -15,6 +15,7 @@ from cluster.api.removed_fields import REMOVED_FIELDS
 from cluster.api.returned_files import BYTES_MAX, describe_omission, is_valid_name
 from cluster.api.returned_files import FILES_MAX as FETCHED_FILES_MAX
 from cluster.api.schemas import API_NAME, FILES_MAX, MEMORY_MIN, STDIN_MAX, ApiNames, OnForbidden
+from cluster.gateway.compat.older_jdk import mention_older_jdk
 from cluster.gateway.compat.sandboxfusion import junit
 from cluster.gateway.compat.sandboxfusion.console import console_text, has_failed
 from cluster.gateway.compat.submitted_files import BINARIES, MAIN, name_source, size_error, sort_contents
@@ -150,10 +151,11 @@ def call_of(
     ignored: Ignored = lambda _field: None,
     *,
     protected: bool | None = None,
+    java: int = 0,
 ) -> Call:
     """Return what a request asks for; limits above `maximum` are clamped to it.
 
-    `protected` is the gateway's setting `protected_tests`.
+    `protected` is the gateway's setting `protected_tests`, and `java` the JDK as in `Options`.
 
     Raises:
         Unprocessable: the request is refused.
@@ -206,7 +208,7 @@ def call_of(
         inputs=(Input((), stdin),),
         limits=limits,
         files=tuple(file for file in contents.files if file not in support.binaries),
-        options=Options() if tested else Options(assertions=True, expected_class=MAIN),
+        options=Options(java=java) if tested else Options(assertions=True, java=java, expected_class=MAIN),
         unit_tests=UnitTests() if tested else None,
         support=support if support != Support() else None,
         return_files=ReturnFiles(BYTES_MAX, FETCHED_FILES_MAX, paths) if paths else None,
@@ -371,6 +373,7 @@ def answer_of(response: JobResponse, call: Call) -> Answer:
     last = ran or compiled
     good = last.status == FINISHED and last.return_code == 0
     remarks = (
+        mention_older_jdk(result),
         _describe_other_mains(result),
         _EARLY_EXIT if any(run.exited_early for run in result.runs) else "",
         fault,

@@ -23,12 +23,6 @@ import javax.lang.model.element.Modifier;
 
 /** The public classes of Java SE and of the libraries, which a source may import. Immutable. */
 final class ClassIndex {
-    /** Packages whose classes come first, in this order: {@code java.util.List} precedes {@code java.awt.List}. */
-    private static final List<String> PREFERRED = List.of(
-            "java.lang", "java.util", "java.io", "java.math", "java.time", "java.nio.file", "java.util.function",
-            "java.util.stream", "java.util.regex", "java.text", "java.time.format", "java.util.concurrent",
-            "org.junit.jupiter.api", "javax.swing", "java.awt", "java.awt.event", "java.net", "java.sql");
-
     private static final int ACC_PUBLIC = 0x1;
     private static final int ACC_INTERFACE = 0x200;
     private static final int ACC_ANNOTATION = 0x2000;
@@ -46,8 +40,8 @@ final class ClassIndex {
         }
 
         int rank() {
-            int place = PREFERRED.indexOf(owner);
-            return place >= 0 ? place : PREFERRED.size() + (module.isEmpty() ? 1 : 0);
+            int place = JdkClasses.PREFERRED.indexOf(owner);
+            return place >= 0 ? place : JdkClasses.PREFERRED.size() + (module.isEmpty() ? 1 : 0);
         }
     }
 

@@ -36,14 +36,14 @@ final class Link {
     private static final int INVOKESTATIC = 0xb8;
     private static final int NEW = 0xbb;
 
-    private static String made = "";
+    private static String entryClassName = "";
     private static boolean elsewhere;
 
     private Link() {}
 
     /** Whether a class of this name was made here. */
-    static boolean made(String name) {
-        return name.equals(made)
+    static boolean isGenerated(String name) {
+        return name.equals(entryClassName)
                 || name.equals(Handled.class.getName())
                 || name.startsWith("java.lang.invoke.LambdaForm");
     }
@@ -58,7 +58,7 @@ final class Link {
         Constructor<?> constructor = type.getConstructor();
         Method run = type.getMethod("run");
         if (run.getReturnType() == String.class) {
-            return made(type, run);
+            return generateEntry(type, run);
         }
         constructor.setAccessible(true);
         run.setAccessible(true);
@@ -69,15 +69,15 @@ final class Link {
 
     /** To {@code main}, also in the shorter forms of newer JDKs. */
     static Function<Object, Object> toMain(Class<?> type) throws ReflectiveOperationException {
-        Method main = declared(type, String[].class);
-        main = main == null ? declared(type) : main;
+        Method main = findMain(type, String[].class);
+        main = main == null ? findMain(type) : main;
         if (main == null) {
             throw new NoSuchMethodException(type.getName().concat(".main"));
         }
         elsewhere = Modifier.isStatic(main.getModifiers()) && main.getDeclaringClass() != type;
         boolean near = main.getDeclaringClass().getPackageName().equals(type.getPackageName());
         if (near || Modifier.isPublic(main.getModifiers())) {
-            return made(type, main);
+            return generateEntry(type, main);
         }
         main.setAccessible(true);
         MethodHandle handle = MethodHandles.lookup().unreflect(main).asFixedArity();
@@ -91,19 +91,25 @@ final class Link {
         return handled(handle);
     }
 
-    /** As plain java looks for it: in the class and then in those that it extends, and no private one. */
-    private static Method declared(Class<?> type, Class<?>... parameters) {
+    /** Finds the {@code main} with these parameters as {@code java} does: see {@code main_methods.py}. */
+    private static Method findMain(Class<?> type, Class<?>... parameters) {
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             try {
                 Method found = at.getDeclaredMethod("main", parameters);
-                if (!Modifier.isPrivate(found.getModifiers()) && found.getReturnType() == void.class) {
-                    return found;
+                if (Modifier.isPrivate(found.getModifiers())) {
+                    break;
                 }
+                return found.getReturnType() == void.class ? found : null;
             } catch (NoSuchMethodException next) {
                 // perhaps inherited
             }
         }
-        return null;
+        try {
+            Method inherited = type.getMethod("main", parameters);  // a default method of an interface
+            return inherited.getReturnType() == void.class ? inherited : null;
+        } catch (NoSuchMethodException none) {
+            return null;
+        }
     }
 
     private static Function<Object, Object> handled(MethodHandle handle) {
@@ -132,7 +138,7 @@ final class Link {
     }
 
     @SuppressWarnings("unchecked")
-    private static Function<Object, Object> made(Class<?> type, Method method) throws ReflectiveOperationException {
+    private static Function<Object, Object> generateEntry(Class<?> type, Method method) throws ReflectiveOperationException {
         String target = type.getName().replace('.', '/');
         String name = target.substring(0, target.lastIndexOf('/') + 1).concat(NAME);
         byte[] bytes;
@@ -142,7 +148,7 @@ final class Link {
             throw new AssertionError(impossible);  // in memory
         }
         Function<Object, Object> entry = (Function<Object, Object>) Host.made(type, name, bytes);
-        made = entry.getClass().getName();
+        entryClassName = entry.getClass().getName();
         return entry;
     }
 
@@ -162,11 +168,11 @@ final class Link {
                 : constants.method(callee, method.getName(), descriptor);
         int[] tail = method.getReturnType() == void.class ? new int[] {ACONST_NULL, ARETURN} : new int[] {ARETURN};
         int[] given = method.getParameterCount() == 0 ? new int[0] : new int[] {ALOAD_1, CHECKCAST, strings >> 8, strings};
-        boolean fixed = Modifier.isStatic(method.getModifiers());
-        int[] object = fixed
+        boolean isStatic = Modifier.isStatic(method.getModifiers());
+        int[] object = isStatic
                 ? new int[0]
                 : new int[] {NEW, callee >> 8, callee, DUP, INVOKESPECIAL, calleeMade >> 8, calleeMade};
-        int[] call = {fixed ? INVOKESTATIC : INVOKEVIRTUAL, called >> 8, called};
+        int[] call = {isStatic ? INVOKESTATIC : INVOKEVIRTUAL, called >> 8, called};
         ByteArrayOutputStream code = new ByteArrayOutputStream();
         for (int[] part : new int[][] {object, given, call, tail}) {
             for (int instruction : part) {

@@ -21,7 +21,26 @@ public final class Seeds {
     private static long randomState;
     private static long threadState;
 
+    private static boolean isReversed;
+
     private Seeds() {}
+
+    /**
+     * Replaces the number that each JVM draws for the order of {@code Set.of} and {@code Map.of}. It selects the slot
+     * of their table after which an iterator starts: the last one, or for the opposite direction the first.
+     */
+    public static long fixSalt(long drawn) {
+        return isReversed ? 1 : 0xFFFF_FFFEL;
+    }
+
+    /** Replaces the direction that the JDK derives from that number: true walks up the table. */
+    public static boolean fixDirection(boolean drawn) {
+        return !isReversed;
+    }
+
+    static void reverseOrder() {
+        isReversed = true;
+    }
 
     /** Returns the seed of a new {@code Random}. */
     public static long seedRandom(long clock) {

@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
+import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,41 @@ final class Streams {
     /** Keeps the descriptor from being closed by the garbage collector. */
     private static FileInputStream input;
 
+    private static boolean isTyped;
+
     private Streams() {}
+
+    /** Makes standard input deliver one line for each read, now and after each {@link #setInput}. */
+    static void typeInput() {
+        isTyped = true;
+        setInput(System.in);
+    }
+
+    static void setInput(InputStream in) {
+        System.setIn(isTyped ? new TypedLines(in) : in);
+    }
+
+    /** As at a terminal, a reader can't buffer the lines that are meant for a later reader. */
+    private static final class TypedLines extends FilterInputStream {
+        TypedLines(InputStream source) {
+            super(source);
+        }
+
+        @Override
+        public int read(byte[] bytes, int from, int length) throws IOException {
+            int count = 0;
+            for (int next = 0; count < length && next != '\n' && (next = in.read()) >= 0; ) {
+                bytes[from + count++] = (byte) next;
+            }
+            return count == 0 && length > 0 ? -1 : count;
+        }
+
+        /** The JDK's readers go on filling their buffers for as long as input is available. */
+        @Override
+        public int available() {
+            return 0;
+        }
+    }
 
     /** Copies the next {@code size} bytes to a file, and makes that file the standard input. */
     static void redirectInput(DataInputStream in, int size, String directory) throws Throwable {

@@ -19,6 +19,12 @@ final class SystemProperties {
             if (name.equals("user.timezone")) {
                 TimeZone.setDefault(null);  // the next use reads the property again
             }
+            if (name.equals("javacluster.input")) {
+                Streams.typeInput();
+            }
+            if (name.equals("javacluster.order")) {
+                Seeds.reverseOrder();
+            }
             for (String part : OF_LOCALE) {
                 locale |= name.startsWith("user.".concat(part));
             }

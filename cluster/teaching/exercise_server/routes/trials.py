@@ -127,7 +127,8 @@ class TrialRoutes:
 
         weight = len(body) + trial.size
         asked = await self._context.offload(request, weight, complete)
-        program = await self._runner.prepare(tenant, weight, asked, trial.uploads)
+        prefers_run = loaded.version.environment.prefers_run
+        program = await self._runner.prepare(tenant, weight, asked, trial.uploads, prefers_run=prefers_run)
         options = SubmitOptions(
             read_cache=False,
             write_cache=False,

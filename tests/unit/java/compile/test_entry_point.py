@@ -16,10 +16,12 @@ from hypothesis import strategies as st
 from twisted.internet.defer import Deferred
 from twisted.internet.task import Clock
 
+from cluster.java.compile import entry_point
 from cluster.java.compile.cache import key_of
 from cluster.java.compile.classfile import ClassFile, MalformedClass, parse
+from cluster.java.compile.entry_errors import NoEntry
 from cluster.java.compile.entry_finder import EntryFinder
-from cluster.java.compile.entry_point import Entry, NoEntry, choose
+from cluster.java.compile.entry_point import Entry, Search
 from cluster.java.execution.support_files import provides
 from cluster.java.vm.protocol import SUCCEEDED, CompilerResponse
 from cluster.wire.jobs import DataFile, Options, Source, Support
@@ -52,6 +54,10 @@ def compiled(tmp_path_factory: pytest.TempPathFactory) -> Compile:
     return classes.__getitem__
 
 
+def choose(classes, wanted="", files=("",), beside=(), **search):
+    return entry_point.choose(classes, Search(wanted, **search), files, beside)
+
+
 def short(members: str) -> str:
     """Return the source of a class `Main` with these members."""
     return f"class Main {{ {members} }}"
@@ -70,7 +76,9 @@ def sample(tmp_path_factory: pytest.TempPathFactory) -> bytes:
 FOUND = [
     (f"public class Main {{ {RUN} }}", "", Entry("Main", "run")),
     (f"public class Main {{ {MAIN} }}", "", Entry("Main", "main")),
-    (f"public class Main {{ {MAIN} {RUN} }}", "", Entry("Main", "run")),
+    (f"public class Main {{ {MAIN} {RUN} }}", "", Entry("Main", "main")),
+    (f"public class Any {{ {RUN} }} class B {{ {MAIN} }}", "", Entry("B", "main")),
+    (f"public class Any {{ {RUN} }} class B {{ {MAIN} }}", "Any", Entry("Any", "run")),
     (f"public class Main {{ {MAIN} {RUN} }}", "Main", Entry("Main", "main")),
     (f"public class Main {{ {RUN} }}", "Main", Entry("Main", "run")),
     (f"class Any {{ {MAIN} }} class B {{}}", "", Entry("Any", "main")),
@@ -102,7 +110,7 @@ def test_the_entry_point_follows_the_rules(
 @pytest.mark.parametrize(
     ("text", "wanted", "others"),
     [
-        (f"public class Main {{ {MAIN} {RUN} }}", "", ("Main",)),
+        (f"public class Main {{ {MAIN} {RUN} }}", "", ()),
         (f"public class Main {{ {MAIN} {RUN} }}", "Main", ()),
         (f"class Any {{ {MAIN} }} public class Main {{ {MAIN} }}", "", ("Any",)),
         (f"class A {{ {MAIN} }} class B {{ {MAIN} }}", "B", ()),
@@ -113,6 +121,17 @@ def test_the_entry_point_follows_the_rules(
 )
 def test_each_main_that_was_passed_over_is_listed(compiled, text, wanted, others):
     assert choose(compiled(text), wanted).other_mains == others
+
+
+def test_the_contract_of_compileandrun_prefers_run(compiled):
+    both = choose(compiled(f"public class Main {{ {MAIN} {RUN} }}"), prefers_run=True)
+    assert (both, both.other_mains) == (Entry("Main", "run"), ("Main",))
+    apart = compiled(f"public class Any {{ {RUN} }} class B {{ {MAIN} }}")
+    assert choose(apart, prefers_run=True) == Entry("Any", "run")
+
+
+def test_the_rules_are_those_of_the_jdk_and_not_of_the_release_that_it_compiles_for(compiled):
+    assert choose(compiled(short("void main() {}")), jdk=25) == Entry("Main", "main")
 
 
 MEANT = [
@@ -200,7 +219,7 @@ def test_the_cached_choice_depends_on_the_expected_class(compiled):
     answer = CompilerResponse(1, SUCCEEDED, "", (), "", {parse(data).name: data for data in classes})
     clock, chosen = Clock(), []
     for expected in ("", "Tests", ""):
-        Deferred.fromCoroutine(EntryFinder(clock).choose(answer, "", expected=expected)).addCallback(
+        Deferred.fromCoroutine(EntryFinder(clock).choose(answer, Search(expected=expected))).addCallback(
             chosen.append
         )
         clock.advance(0)
@@ -272,7 +291,7 @@ def test_newer_jdks_start_shorter_forms_of_main(compiled: Compile, members: str)
     classes = compiled(short(members))
     newer, older = (choose(_of_release(classes, release)) for release in (25, 17))
     kind = SHORT[members]
-    assert newer == Entry("Main", kind) if kind else isinstance(newer, NoEntry)
+    assert newer == Entry("Main", "main") if kind else isinstance(newer, NoEntry)
     assert older == Entry("Main", "run") if kind == "run" else isinstance(older, NoEntry)
 
 
@@ -329,11 +348,16 @@ def test_what_is_nearly_an_entry_point_is_shown_with_the_reason(
     [
         ("private void main() {}", "be public"),
         ("int main() { return 1; }", "return `void`"),
-        ("Main(int x) {} void main() {}", "be static"),
     ],
 )
 def test_a_newer_jdk_names_only_what_it_requires(compiled: Compile, members: str, fault: str) -> None:
     assert choose(_of_release(compiled(short(members)), 25)).hint.message.startswith(f"`main` must {fault}. ")
+
+
+@pytest.mark.parametrize("constructor", ["Main(int x) {}", "private Main() {}"])
+def test_a_main_that_is_not_static_needs_a_constructor(compiled, constructor):
+    hint = choose(compiled(short(f"{constructor} void main() {{}}")), jdk=25).hint
+    assert (hint.code, "constructor" in hint.message) == ("wrong_main", True)
 
 
 def test_nothing_compiled_is_nothing_to_start() -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import signal
-from collections.abc import Generator, Iterable, Sequence
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -15,7 +14,7 @@ from twisted.internet.task import Clock
 from cluster.core.shared.time_ledger import Loss
 from cluster.java.compile import entry_finder
 from cluster.java.compile.compiler_process import NoResponse
-from cluster.java.compile.entry_point import Entry, NoEntry, choosing
+from cluster.java.compile.entry_point import choosing
 from cluster.java.execution.job_run import TRIES, JobContext, JobRun
 from cluster.java.vm.process import Jvm
 from cluster.java.vm.starvation import Accounting, ThreadTimes, Timing
@@ -101,11 +100,9 @@ def test_many_classes_are_searched_once_and_without_blocking_the_reactor(
     names = [f"C{number}" for number in range(2000)]
     java = started(scene, tmp_path, Compiled({name: class_without_entry(name) for name in names}))
 
-    def counted(
-        classes: Iterable[bytes], wanted: str, files: Sequence[str], beside: Iterable[bytes], expected: str
-    ) -> Generator[None, None, Entry | NoEntry]:
-        looks.append(wanted)
-        return choosing(classes, wanted, files, beside, expected)
+    def counted(classes, search, files, beside):
+        looks.append(search.wanted)
+        return choosing(classes, search, files, beside)
 
     monkeypatch.setattr(entry_finder, "choosing", counted)
 

@@ -44,6 +44,7 @@ def test_a_response_carries_diagnostics_and_classes() -> None:
         + packed(b"some.code")
         + packed("größer".encode())
         + packed(b"all of it")
+        + packed(b"java.util")
         + struct.pack(">I", 1)
         + packed(b"p.A$B")
         + packed(b"run")
@@ -60,7 +61,7 @@ def test_a_response_carries_diagnostics_and_classes() -> None:
     answer = decode_response(data)
     assert answer.number == 7
     assert answer.status == 1
-    assert answer.text == "all of it"
+    assert (answer.text, answer.missing_package) == ("all of it", "java.util")
     assert answer.diagnostics == (Diagnostic("A.java", 3, 9, "error", "some.code", "größer"),)
     assert answer.omitted == (Omission("p.A$B", "run", "A.java:3: no"),)
     assert answer.replaced == ("BTest.java",)

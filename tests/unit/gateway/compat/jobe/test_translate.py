@@ -199,3 +199,10 @@ def test_our_own_failures_are_internal_errors(gateway: Gateway, verdict: Verdict
 def test_overload_is_an_outcome_and_no_status(gateway: Gateway) -> None:
     told = result(gateway, Refusal(RefusalReason.OVERLOADED, "1000 wait"))
     assert (told["outcome"], told["stderr"]) == (21, "1000 wait")
+
+
+@pytest.mark.parametrize(("given", "text"), [(0, "0"), (2.0, "2"), (2.5, "2.5"), (True, "1")])
+def test_a_number_becomes_text_as_in_php(gateway, given, text):
+    assert program(gateway, input=given, parameters={"runargs": [given]}).inputs == (
+        Input((text,), text.encode()),
+    )

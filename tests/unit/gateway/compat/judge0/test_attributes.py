@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 
-from cluster.limits import MIB
+from cluster.gateway.compat.judge0.attributes import submission_of
+from cluster.limits import MIB, Limits
 from cluster.wire.jobs import (
     DataFile,
     Input,
@@ -163,7 +164,7 @@ def test_an_archive_inside_an_archive_is_a_file(gateway: Gateway) -> None:
     [
         ({"source_code": ""}, "source_code", "can't be blank"),
         ({"source_code": None}, "source_code", "can't be blank"),
-        ({"source_code": 7}, "source_code", "is not a text"),
+        ({"expected_output": [7]}, "expected_output", "is not a text"),
         ({"source_code": "x" * 2001}, "source_code", "2001 bytes of source"),
         ({"language_id": None}, "language_id", "can't be blank"),
         ({"language_id": 71}, "language_id", "language with id 71 doesn't exist"),
@@ -246,3 +247,21 @@ def test_all_mistakes_are_reported_at_once(gateway: Gateway) -> None:
         "language_id",
         "stack_limit",
     }
+
+
+def read(**fields):
+    given = {"source_code": SOURCE, "language_id": 62, **fields}
+    return submission_of(given, False, (), Limits(), Limits(), MIB, lambda _url: "", lambda _name: None)
+
+
+@pytest.mark.parametrize(("given", "text"), [(15, b"15"), (0, b"0"), (1.5, b"1.5"), (True, b"t"), ([], None)])
+def test_a_value_becomes_text_as_in_rails(given, text):
+    submission = read(stdin=given, expected_output=given)
+    assert (submission.stdin, submission.expected_output) == (text, text)
+
+
+@pytest.mark.parametrize(
+    ("given", "wanted"), [("y", True), (2, True), ("F", False), ("off", False), (0, False)]
+)
+def test_every_value_is_true_except_the_spellings_of_false(given, wanted):
+    assert read(redirect_stderr_to_stdout=given).redirect_stderr_to_stdout is wanted
