@@ -12,11 +12,11 @@ from cluster.api.doubts import Answer, Doubt
 from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
+from cluster.teaching.migrations.exercise_data import restrict_stored_data
 from cluster.teaching.migrations.exercise_protection import protect_stored, withhold_stored_jars
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.points.protection import read_starter, select_in_jars
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.tasks.data_access import restrict_stored_data
 
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""

@@ -1,224 +1,194 @@
-"""Gives each data file only to the tests that need it, as the solution's runs show.
-
-A worker reports the files that the solution opens in unit tests. Input/output tests run without some files.
-"""
+"""Runs the solution once with all data files, to see which of them each test needs."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Iterator, Sequence
-from posixpath import basename
+from collections.abc import Iterable, Iterator, Sequence
+from posixpath import basename, dirname
 
 import attrs
 
-from cluster.errors import ConfigError
+from cluster.errors import ConfigError, JobError
 from cluster.formatting import abbreviate
-from cluster.projects.data_files import NamedPaths
-from cluster.source.java_text import find_literals
-from cluster.source.path_texts import find_path_texts
-from cluster.source.tested_files import lists_top_folder
+from cluster.source.tested_files import lists_folders
+from cluster.teaching.assignments.data_roles import DataUse, decide_data
 from cluster.teaching.scoring.files.contents import contents_of
-from cluster.teaching.scoring.model.assignment import Case, DataFile, Environment
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.teaching.scoring.points.protection import create_policy
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.tasks.data_access import (
-    Mentions,
-    doubt_chosen_paths,
-    list_case_words,
-    list_paths,
-    rank,
-    restrict,
-    select_cases,
-    settle_by_names,
-)
-from cluster.teaching.scoring.tasks.data_trials import find_needed
+from cluster.teaching.scoring.tasks.chosen_paths import doubt_chosen_paths
+from cluster.teaching.scoring.tasks.data_access import list_paths, restrict, select_cases
+from cluster.teaching.scoring.tasks.data_names import DataNames
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished
-from cluster.teaching.scoring.tasks.task import Task
-
-_CHANCE = re.compile(r"[Rr]andom|shuffle")
-_NUMBER = re.compile(r"\d+")
+from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather
+from cluster.wire.file_uses import UNLISTED, FileUse, FileUseKind
 
 
-def settle_data(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
-    """Return the rubric with the final data files. A note lists those that an exercise leaves out."""
+@attrs.frozen
+class Trace:
+    """The uses of files in the solution's unit tests, and in its visible and hidden input/output tests."""
+
+    units: Sequence[FileUse]
+    visible_cases: Sequence[FileUse]
+    hidden_cases: Sequence[FileUse]
+
+    @property
+    def cases(self) -> Sequence[FileUse]:
+        return [*self.visible_cases, *self.hidden_cases]
+
+
+def assign_data(assignment: Assignment, environment: Environment) -> Rounds[tuple[Assignment, Trace | None]]:
+    """Return the assignment with its final data files, and the trace that `hide_data` needs afterwards."""
+    trace = None
+    if assignment.data and assignment.solution and (assignment.tests or assignment.cases):
+        trace = yield from _trace(assignment, environment)
+    if trace is None:
+        return decide_data(assignment, None), None
+    assignment = assignment.with_warnings(*_doubt_missed(assignment, trace))
+    use = _summarize(assignment, trace)
+    strict = decide_data(assignment, attrs.evolve(use, seen=frozenset()))
+    lenient = decide_data(assignment, use) if use.seen - use.opened else strict
+    # A solution that lists a folder may or may not depend on the files that it does not open.
+    is_enough = strict.data == lenient.data or (yield from _passes_cases(strict, environment))
+    assignment = strict if is_enough else lenient
+    # Workers lock a folder that the tests list, unless it is among the folders that programs write into.
+    written = {dirname(use.path) for use in trace.units if use.kind == FileUseKind.WRITTEN}
+    folders = {
+        f.module + dirname(path)
+        for f in assignment.data
+        for path in f.paths
+        if dirname(path) in written - {""}
+    }
+    return attrs.evolve(
+        assignment, output_folders=tuple(sorted({*assignment.output_folders, *folders}))
+    ), trace
+
+
+def hide_data(rubric: Rubric, environment: Environment, trace: Trace | None) -> Rounds[Rubric]:
+    """Keep the files that only hidden tests need from the visible tests. Only the rubric knows these."""
     assignment = rubric.assignment
-    if assignment.data and assignment.solution and rubric.items:
-        rubric = yield from _Trials(rubric, environment).settle()
-    elif assignment.data:
-        rubric = settle_by_names(rubric)
-    rubric = attrs.evolve(rubric, warnings=(*rubric.warnings, *doubt_chosen_paths(rubric)))
-    reasons = {FileReason.UNNEEDED, FileReason.UNNAMED} if assignment.is_exercise else {FileReason.UNNEEDED}
-    if not any(file.reason in reasons for file in rubric.assignment.other_files):
+    rubric = rubric.with_warnings(*doubt_chosen_paths(rubric))
+    if not assignment.data or not any(item.hidden for item in rubric.items):
         return rubric
-    from cluster.teaching.assignments.statement_files import label_statement_files  # imports Markdown
+    names = DataNames(assignment)
+    public, hidden = names.split_by_visibility(rubric)
+    unclear = {file for file in assignment.data if not file.is_secret} - public - hidden
+    visible = trace
+    if trace and rubric.has_hidden_units:
+        visible = yield from _trace(attrs.evolve(assignment, cases=()), environment, rubric)
+    if not (trace and visible):
+        rubric = rubric.with_warnings(*_doubt_visible(unclear))
+        return attrs.evolve(rubric, assignment=restrict(assignment, hidden=hidden))
 
-    paths = [file.path for file in label_statement_files(rubric.assignment).files if file.reason in reasons]
-    note = (
-        f"Left out, because no test needs it: {', '.join(paths)}. `files` lists the files that programs get"
+    by_visible = _summarize(assignment, Trace(visible.units, trace.visible_cases, ()))
+    by_all = _summarize(assignment, trace)
+    public |= by_visible.opened | (by_visible.seen - by_all.opened)
+    hidden = (hidden | unclear) - public
+    # A visible input/output test that fails gets a second run with the other hidden files (`case_runs`).
+    certain = set(list_paths(hidden.intersection(by_all.opened) - by_visible.seen))
+    reason = FileReason.ONLY_HIDDEN if rubric.has_hidden_units else FileReason.ONLY_HIDDEN_CASES
+    roles = (attrs.evolve(f, reason=reason) if f.path in certain else f for f in assignment.other_files)
+    # The visible unit tests keep the files that they use themselves, or whose names they see.
+    hidden -= by_visible.by_tests - by_all.opened
+    assignment = restrict(attrs.evolve(assignment, other_files=tuple(roles)), hidden=hidden)
+    return attrs.evolve(rubric, assignment=assignment)
+
+
+def _trace(
+    assignment: Assignment, environment: Environment, visible_of: Rubric | None = None
+) -> Rounds[Trace | None]:
+    """Run the solution without protection, with all tests or with a rubric's visible unit tests.
+
+    The result is None if the cluster can't report each use, or refuses a job with all the files.
+    """
+    environment = attrs.evolve(environment, watches_files=True)
+    # Unprotected tests report the secret files that protected tests would refuse.
+    units = ModuleRequests(restrict(assignment, secret=set(assignment.data)), environment)
+    try:
+        solution = contents_of(assignment.solution, modules=units.module_words)
+        policy = attrs.evolve(create_policy(assignment, solution.sources.values()), protected=False)
+        if visible_of:
+            units = units.for_submissions(attrs.evolve(visible_of, policy=policy))
+            runs = [units.run(units.build_tasks(solution).visible_tests)]
+        else:
+            units = units.configure(policy)
+            runs = [units.run(units.build_tasks(solution).unit_tests)]
+        for is_hidden in (False, True):
+            variant = attrs.evolve(assignment, cases=select_cases(assignment, hidden=is_hidden))
+            cases = ModuleRequests(variant.with_settings(stop=False), environment).configure(policy)
+            runs.append(cases.run(cases.build_tasks(solution).cases))
+    except JobError as error:
+        raise ConfigError(f"the solution cannot be run: {error}") from error
+    parts = [
+        [use for result in results for use in _list_uses(result)] for results in (yield from gather(runs))
+    ]
+    return None if any(UNLISTED in part for part in parts) else Trace(*parts)
+
+
+def _passes_cases(assignment: Assignment, environment: Environment) -> Rounds[bool]:
+    requests = ModuleRequests(assignment, environment)
+    solution = contents_of(assignment.solution, modules=requests.module_words)
+    results = yield from requests.run(requests.build_tasks(solution).cases)
+    return all(run.verdict in PASSED for result in results for run in result.runs)
+
+
+def _list_uses(result: ProgramOutcome) -> Sequence[FileUse]:
+    if result.verdict == Verdict.REFUSED:
+        return [UNLISTED]
+    if result.verdict in INCONCLUSIVE:
+        raise Unfinished(f"the solution has no result: {result.message}", result)
+    # These count as the program's even without a frame of its code, as in a thread of the JDK.
+    return [*result.file_uses, *(FileUse(FileUseKind.READ, path, "?") for path in result.opened_files)]
+
+
+def _summarize(assignment: Assignment, trace: Trace) -> DataUse:
+    names = DataNames(assignment)
+    # A look at a folder concerns the files in it only if the code lists folders.
+    lists = lists_folders([*names.test_code, *names.program_code])
+
+    def select(uses: Iterable[FileUse], *kinds: FileUseKind) -> set[DataFile]:
+        paths = {use.path for use in uses if use.kind in kinds}
+        return {file for file in assignment.data if not paths.isdisjoint(file.paths)}
+
+    def select_seen(uses: Sequence[FileUse]) -> set[DataFile]:
+        folders = {use.path for use in uses if lists and use.kind == FileUseKind.EXAMINED}
+        listed = (f for f in assignment.data if any((dirname(path) or ".") in folders for path in f.paths))
+        return select(uses, FileUseKind.EXAMINED).union(listed)
+
+    opened = select((use for use in trace.units if use.by_program), FileUseKind.READ)
+    of_tests = [use for use in trace.units if not use.by_program]
+    return DataUse(
+        opened=opened | select(trace.cases, FileUseKind.READ, FileUseKind.WRITTEN),
+        seen=select_seen(trace.cases),
+        by_tests=select(of_tests, FileUseKind.READ) | (select_seen(trace.units) - opened),
+        changed=select(trace.units, FileUseKind.WRITTEN),
     )
-    return attrs.evolve(rubric, warnings=(*rubric.warnings, *([note] if paths else ())))
 
 
-class _Trials:
-    """Runs the solution with variants of one assignment."""
-
-    def __init__(self, rubric: Rubric, environment: Environment) -> None:
-        self._rubric = rubric
-        self._assignment = rubric.assignment
-        self._environment = environment
-        self._mentions = Mentions(rubric.assignment)
-        words = ModuleRequests(rubric.assignment, environment).module_words
-        self._solution = contents_of(rubric.assignment.solution, modules=words)
-
-    def settle(self) -> Rounds[Rubric]:
-        assignment = self._assignment
-        mentions = self._mentions
-        data = set(assignment.data)
-        has_hidden = any(item.hidden for item in self._rubric.items)
-        given = mentions.list_given()
-        if assignment.faulty:  # students' tests may reach more of the solution
-            given |= {file for file in data if rank(mentions.program, file)}
-        public, named_by_hidden = mentions.split_by_visibility(self._rubric)
-        opened: set[DataFile] = set()
-        opened_by_visible: set[DataFile] = set()
-        if assignment.tests and data - (given & public if has_hidden else given):
-            opened, opened_by_visible = yield from self._trace()
-        guessed = self._guess_alternatives(opened)
-        writable = {file for file in data if self._rubric.policy.is_writable(file, file.module_path)}
-        doubts = list(self._doubt_writable(writable - given - opened - guessed))
-        given |= opened | opened_by_visible | guessed | writable
-
-        visible_cases = select_cases(assignment, hidden=False)
-        hidden_cases = select_cases(assignment, hidden=True)
-        used = yield from self._find_needed(data - (given & public if has_hidden else given), visible_cases)
-        given |= used
-        public |= used | opened_by_visible
-        used_by_hidden = yield from self._find_needed(
-            data - (given & (public | named_by_hidden)), hidden_cases
-        )
-        given |= used_by_hidden
-        hidden = (named_by_hidden | opened | used_by_hidden | (guessed if has_hidden else set())) - public
-
-        unneeded = {file for file in data - given if not rank(mentions.tests, file)}
-        if lists_top_folder(
-            mentions.test_code
-        ):  # without its files, a test may check nothing, and still pass
-            unneeded = set()
-        elif assignment.tests:
-            unneeded -= yield from self._find_needed(unneeded, None)
-        doubts += yield from self._doubt_missed(unneeded)
-        secret = data - given if self._rubric.policy.is_protected else ()
-        certain = set(list_paths(hidden.difference(secret, guessed - used_by_hidden)))
-        reason = FileReason.ONLY_HIDDEN if self._rubric.has_hidden_units else FileReason.ONLY_HIDDEN_CASES
-        roles = (attrs.evolve(f, reason=reason) if f.path in certain else f for f in assignment.other_files)
-        assignment = attrs.evolve(assignment, other_files=tuple(roles))
-        assignment = restrict(
-            assignment, secret=secret, hidden=hidden, left_out=dict.fromkeys(unneeded, FileReason.UNNEEDED)
-        )
-        return attrs.evolve(self._rubric, assignment=assignment, warnings=(*self._rubric.warnings, *doubts))
-
-    def _trace(self) -> Rounds[tuple[set[DataFile], set[DataFile]]]:
-        """Return the files that the solution opens in all unit tests, and in the visible ones."""
-        traced = restrict(self._assignment, secret=self._assignment.data)
-        policy = attrs.evolve(self._rubric.policy, protected=False)
-        requests = ModuleRequests(traced, self._environment)
-        requests = requests.for_submissions(attrs.evolve(self._rubric, policy=policy))
-        tasks = requests.build_tasks(self._solution)
-        results = yield from self._run(requests, [*tasks.unit_tests, *tasks.visible_tests])
-        by_all, by_visible = (
-            {file for file in self._assignment.data if set(result.opened_files).intersection(file.paths)}
-            for result in (results[0], results[-1])
-        )
-        return by_all, by_visible
-
-    def _guess_alternatives(self, opened: set[DataFile]) -> set[DataFile]:
-        """Return the numbered files that another run may choose. A guess gives no file to a visible test."""
-        mentions = self._mentions
-        if not any(map(_CHANCE.search, (*mentions.test_code, *mentions.program_code))):
-            return set()
-        computed = {file for file in self._assignment.data if mentions.tests.spelled.isdisjoint(file.paths)}
-        patterns = {_NUMBER.sub("#", file.path) for file in opened & computed}
-        return {file for file in computed - opened if _NUMBER.sub("#", file.path) in patterns}
-
-    def _find_needed(
-        self, files: Collection[DataFile], cases: Sequence[Case] | None
-    ) -> Rounds[set[DataFile]]:
-        """Return the files that change a result of these tests, or with None of the unit tests."""
-        if not files or cases == ():
-            return set()
-        expected = yield from self._list_verdicts((), cases)
-
-        def works_without(removed: Sequence[DataFile]) -> Rounds[bool]:
-            return (yield from self._list_verdicts(removed, cases)) == expected
-
-        return set((yield from find_needed(sorted(files, key=lambda file: file.path), works_without)))
-
-    def _list_verdicts(
-        self, removed: Collection[DataFile], cases: Sequence[Case] | None
-    ) -> Rounds[list[object]]:
-        data = tuple(file for file in self._assignment.data if file not in removed)
-        variant = attrs.evolve(self._assignment, data=data, cases=tuple(cases or ()))
-        requests = ModuleRequests(variant, self._environment).configure(self._rubric.policy)
-        tasks = requests.build_tasks(self._solution)
-        results = yield from self._run(requests, tasks.unit_tests if cases is None else tasks.cases)
-        units = [
-            (test.test_class, test.name, test.verdict) for result in results for test in result.unit_tests
-        ]
-        return [*sorted(units), *((run.verdict, run.points) for result in results for run in result.runs)]
-
-    def _run(self, requests: ModuleRequests, tasks: Sequence[Task]) -> Rounds[list[ProgramOutcome]]:
-        results = yield from requests.run(tasks)
-        for result in results:
-            if result.verdict == Verdict.REFUSED:
-                raise ConfigError(f"the gateway refuses the assignment's data files: {result.message}")
-            if result.verdict in INCONCLUSIVE:
-                raise Unfinished(f"the solution has no result: {result.message}", result)
-        return results
-
-    def _doubt_writable(self, files: Collection[DataFile]) -> Iterator[Doubt]:
-        """Programs can create a file in a folder only if they can change all its files."""
-        paths = list_paths(file for file in files if rank(self._mentions.tests, file))
-        if paths and self._mentions.tests_may_read:
-            cause = (
-                f"the solution fails unless programs can change {abbreviate(paths)}, which only tests open"
-            )
-            move = Answer("it has expected values: move it to a folder into which nothing writes")
-            yield Doubt(cause, (Answer("programs may read and change it", {"writable_files": paths}), move))
-
-    def _doubt_missed(self, unneeded: Collection[DataFile]) -> Rounds[list[Doubt]]:
-        """A solution may catch the exception for a wrong path, and so define wrong outputs."""
-        cases = [case for case in self._assignment.cases if case.is_derived]
-        if not cases:
-            return []
-        words = list_case_words(cases)
-        texts = find_path_texts(self._mentions.program_code)
-        outputs = set(map(basename, (*texts.written, *self._assignment.settings.output_paths)))
-        if not all(case.call for case in cases):  # calls do not run `main`, which often has such a path
-            words.update(texts.certain)
-        spelled = NamedPaths(words, ()).spelled
-        names = set(map(basename, spelled)) - outputs
-        inputs = list_case_words(cases) - outputs
-        # The program may append an extension to a word of its input.
-        endings = {
-            each for text in self._mentions.program_code for each in find_literals(text) if each[:1] == "."
-        }
-        names |= {word + ending for word in inputs for ending in endings} - outputs
-        missed = [file for file in unneeded if basename(file.path) in names]
-        named = [file for file in self._assignment.data if inputs.intersection(file.paths) and file.content]
-        if named and (yield from self._list_verdicts(named, cases)) == (
-            yield from self._list_verdicts((), cases)
-        ):
-            missed += named
-        if not missed:
-            return []
-        paths = abbreviate(list_paths(missed))
-        cause = f"a test or the solution names {paths}, but the solution's outputs are the same without it"
+def _doubt_missed(assignment: Assignment, trace: Trace) -> Iterator[Doubt]:
+    """A solution may catch the exception for a wrong path, and so define wrong outputs."""
+    uses = trace.cases if any(case.is_derived for case in assignment.cases) else ()
+    missing = {basename(use.path) for use in uses if use.kind == FileUseKind.MISSING}
+    missing -= {basename(use.path) for use in uses if use.kind != FileUseKind.MISSING}
+    if paths := abbreviate(list_paths(file for file in assignment.data if basename(file.path) in missing)):
         answers = (
-            Answer("correct the path, or move the file"),
-            confirm(f"unread {paths}", "it is not to be read"),
+            Answer("Correct the path, or move the file"),
+            confirm(f"unread {paths}", "The solution is meant to miss the file"),
         )
-        return [Doubt(cause, answers)]
+        cause = f"the solution looks for {paths} at another path, so its outputs come from a run without it"
+        yield Doubt(cause, answers, code=codes.UNRELIABLE_OUTPUT)
+
+
+def _doubt_visible(files: set[DataFile]) -> Iterator[Doubt]:
+    """Without a run, nothing shows which of several files with computed names belong to hidden tests."""
+    if len(files) > 1:
+        paths = abbreviate(list_paths(files))
+        answers = (Answer("Add a solution"), confirm(f"visible {paths}", "Students may see these files"))
+        cause = (
+            f"a submission could print {paths} in a visible test, although only hidden tests may need them"
+        )
+        yield Doubt(cause, answers, code=codes.EXPOSED_DATA)

@@ -14,6 +14,7 @@ from cluster.api.returned_files import UNLISTED
 from cluster.formatting import abbreviate
 from cluster.teaching.assignments.cases import CaseFiles, select_programs
 from cluster.teaching.assignments.steps.solution_runs import OBSERVED_MAX, Solution, SolutionRun
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, apply_answers, confirm
 from cluster.teaching.scoring.model.offers import offer
@@ -60,7 +61,8 @@ def review_files(assignment: Assignment, solution: Solution) -> Rounds[Doubt | N
         answers.insert(0, _offer(assignment, "Compare it", {"output_file": _spell(entries)}))
     else:
         answers.append(Answer(f"Write at most {OUTPUT_FILES_MAX} files, with names that all systems allow"))
-    return Doubt(f"the solution writes {abbreviate(names)}, which no test compares", tuple(answers))
+    cause = f"the solution writes {abbreviate(names)}, which no test compares"
+    return Doubt(cause, tuple(answers), code=codes.UNCLEAR_TEST_FILE)
 
 
 def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Doubt | None]:
@@ -92,7 +94,8 @@ def find_file_settings(assignment: Assignment, solution: Solution) -> Rounds[Dou
                 _offer(assignment, "Programs use files as it does", change),
                 Answer("Correct the solution"),
             )
-            return Doubt("the solution works only with another `input_file` or `output_file`", answers)
+            cause = "the solution works only with another `input_file` or `output_file`"
+            return Doubt(cause, answers, code=codes.SOLUTION_FAILS)
     return None
 
 

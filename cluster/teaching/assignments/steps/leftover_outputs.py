@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from cluster.teaching.assignments.steps.solution_runs import Solution, SolutionRun, count_passed
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.paths import matches_pattern
@@ -32,7 +33,7 @@ def withhold_leftovers(assignment: Assignment, solution: Solution | None) -> Rou
         elif _is_expected(assignment, file):
             is_given = False
         if is_given is None:
-            assignment = assignment.with_warnings(_doubt(assignment, file))
+            assignment = assignment.with_warnings(_doubt(file))
         elif not is_given:
             assignment = assignment.without_data(file)
     return assignment
@@ -86,12 +87,9 @@ def _collect_lines(texts: Iterable[bytes | None]) -> set[bytes]:
     return {line for text in texts if text for line in text.splitlines()}
 
 
-def _doubt(assignment: Assignment, file: DataFile) -> Doubt:
-    """A file is more likely a leftover if no expected text keeps one of its lines."""
+def _doubt(file: DataFile) -> Doubt:
     path = file.project_path
     given = confirm(f"programs update {path}", "Programs update it")
     leftover = Answer("A run has left it, and programs start without it", {"leave_out": [path]})
-    expected = _collect_lines(_list_expected(assignment, file))
-    is_left = expected and expected.isdisjoint(file.content.splitlines())
-    answers = (leftover, given) if is_left else (given, leftover)
-    return Doubt(f"{path} is an output file, and programs start with its text", answers)
+    cause = f"{path} is an output file, and programs start with its text"
+    return Doubt(cause, (given, leftover), code=codes.UNCLEAR_TEST_FILE)

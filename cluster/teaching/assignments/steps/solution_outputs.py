@@ -19,7 +19,7 @@ from cluster.teaching.assignments.cases import CaseFiles, select_programs
 from cluster.teaching.assignments.steps import main_classes, solution_checks
 from cluster.teaching.assignments.steps.file_settings import find_file_settings, review_files
 from cluster.teaching.assignments.steps.leftover_outputs import withhold_leftovers
-from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
+from cluster.teaching.assignments.steps.output_folders import add_output_folders
 from cluster.teaching.assignments.steps.solution_crashes import doubt_crashes
 from cluster.teaching.assignments.steps.solution_runs import (
     Solution,
@@ -28,6 +28,7 @@ from cluster.teaching.assignments.steps.solution_runs import (
     clear_expected,
     count_passed,
 )
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Environment, Role
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, list_doubts
 from cluster.teaching.scoring.model.paths import normalize_path
@@ -89,7 +90,7 @@ def _prepare_files(assignment: Assignment, solution: Solution | None) -> Rounds[
     """The folders come first: without its folder, the solution would seem to need a leftover."""
     assignment = yield from add_output_folders(assignment, solution)
     assignment = yield from withhold_leftovers(assignment, solution)
-    return (yield from decode_outputs(drop_filled_folders(assignment), solution))
+    return (yield from decode_outputs(assignment, solution))
 
 
 def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignment]:
@@ -120,21 +121,16 @@ def _take_outputs(assignment: Assignment, solution: Solution) -> Rounds[Assignme
 
 
 def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt]:
-    """Yield a doubt for each thing that the solution has, and that a submission's run may lack.
-
-    `grade` runs a class on the same day, with all files that students have submitted. An exercise runs
-    sources for weeks, so there the step is the likelier answer.
-    """
+    """Yield a doubt for each thing that the solution has, and that a submission's run may lack."""
     if not assignment.is_exercise and not any(case.is_derived for case in assignment.cases):
         return
-    order = -1 if assignment.is_exercise else 1
     if any(_TODAY.search(strip_code(text)) for text in solution.texts):
         answers = (
             confirm("outputs do not depend on the date", "The outputs stay the same while you grade"),
             Answer("Give the date in the input"),
         )
         cause = "the solution reads the date, so the expected outputs may be wrong later"
-        yield Doubt(cause, answers[::order])
+        yield Doubt(cause, answers, code=codes.UNRELIABLE_OUTPUT)
     supplied = {*assignment.data_paths, *assignment.settings.output_paths}
     supplied.update(case.input_path for case in assignment.cases)
     literals = set(map(normalize_path, solution.literals))
@@ -144,7 +140,7 @@ def _doubt_sources(assignment: Assignment, solution: Solution) -> Iterator[Doubt
             Answer("Move it beside the inputs"),
         )
         cause = f"the solution names {abbreviate(private)}, which submissions do not get"
-        yield Doubt(cause, answers[::order])
+        yield Doubt(cause, answers, code=codes.UNRELIABLE_OUTPUT)
 
 
 def _name_classes(case: Case, classes: Sequence[str]) -> Case:
@@ -227,7 +223,8 @@ def _check_input_matters(assignment: Assignment, solution: Solution) -> Rounds[D
             Answer("Add an input that changes its output"),
             confirm(f"the input of {example.name} has no effect", "Programs need not read their input"),
         )
-        doubt = Doubt(f"the solution's output is the same for {names} as without any input ({text})", answers)
+        cause = f"the solution's output is the same for {names} as without any input ({text})"
+        doubt = Doubt(cause, answers, code=codes.UNRELIABLE_OUTPUT)
         return (yield from find_file_settings(assignment, solution)) or doubt
     return None
 
@@ -258,7 +255,7 @@ def decode_outputs(assignment: Assignment, solution: Solution | None) -> Rounds[
     cause = f"{abbreviate(paths)} is not UTF-8 with line feeds, and programs must write the same bytes"
     save = Answer("Save the tests' files as UTF-8 with line feeds")
     keep = confirm(f"bytes of {paths[0]}", "The task asks for these bytes")
-    return assignment.with_warnings(Doubt(cause, (save, keep)))
+    return assignment.with_warnings(Doubt(cause, (save, keep), code=codes.UNCLEAR_TEST_FILE))
 
 
 def _can_accept_both(assignment: Assignment, cases: Sequence[Case]) -> bool:

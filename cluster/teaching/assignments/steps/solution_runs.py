@@ -185,7 +185,9 @@ class Solution:
     def _run_together(
         self, assignment: Assignment, cases: Sequence[Case], repeat: int
     ) -> Rounds[list[SolutionRun]]:
-        environment = attrs.evolve(self.environment, identity=[self.environment.identity, "outputs", repeat])
+        identity = [self.environment.identity, "outputs", repeat]
+        # An output that depends on the order of `Map.of` differs in the first repetition.
+        environment = attrs.evolve(self.environment, identity=identity, reverses_order=repeat == 1)
         probes = attrs.evolve(assignment, cases=tuple(map(clear_expected, cases))).with_settings(hidden=())
         requests = ModuleRequests(probes, environment)
         try:

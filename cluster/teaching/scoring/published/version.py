@@ -103,10 +103,11 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     public = tuple(_select_public(rubric, shown))
     if (size := sum(len(each.content) for each in public)) > PUBLIC_BYTES_MAX:
         raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
-    graded = {*assignment.list_unnamed(), *(file.project_path for file in assignment.data)}
+    graded = {file.project_path for file in assignment.data}
     stripped = attrs.evolve(
         assignment.with_settings(language=""),
         solution=(),
+        spare_data=(),
         build_files=(),
         folder="",
         other_files=tuple(file for file in assignment.other_files if file.path in graded),

@@ -27,6 +27,7 @@ from cluster.api.schemas import (
     RunRequest,
     TestInput,
 )
+from cluster.api.system_properties import TYPED_INPUT
 from cluster.io_tests.requests import encode_test
 from cluster.limits import MIB
 from cluster.source.declarations import find_identifiers, list_classes
@@ -48,7 +49,7 @@ from cluster.teaching.scoring.points.rubric import list_hidden_cases, may_share_
 from cluster.teaching.scoring.points.source_roles import find_reachable
 from cluster.teaching.scoring.tasks.call_sources import find_class
 from cluster.teaching.scoring.tasks.case_job import CaseJob, PreparedCase, Program
-from cluster.teaching.scoring.tasks.options import choose_comparison, choose_display
+from cluster.teaching.scoring.tasks.options import add_properties, choose_comparison, choose_display
 from cluster.teaching.scoring.tasks.rounds import Rounds, run_task
 from cluster.teaching.scoring.tasks.runners import find_unstarted_runners
 from cluster.teaching.scoring.tasks.task import (
@@ -58,6 +59,7 @@ from cluster.teaching.scoring.tasks.task import (
     omit_files,
     select_sources,
 )
+from cluster.teaching.scoring.tasks.typed_input import may_make_several_readers, run_typed_if_failed
 from cluster.teaching.scoring.tasks.visible_part import find_given
 
 INPUT_FILES_BYTES = 4 * MIB
@@ -162,7 +164,13 @@ class CaseTasks:
             omitted = withheld | runners
             if omitted not in programs:
                 programs[omitted] = Program(omit_files(own, runners) | given, uploads, secret)
-            yield self._create_task(batch, options, programs[omitted])
+            program = programs[omitted]
+            task = self._create_task(batch, options, program)
+            has_input = options.interactor is UNSET and any(each.case.stdin for each in batch)
+            if has_input and may_make_several_readers(program.sources.values()):
+                typed = self._create_task(batch, add_properties(options, TYPED_INPUT), program)
+                task = attrs.evolve(task, run=partial(run_typed_if_failed, task, typed))
+            yield task
 
     def _create_task(self, batch: Sequence[PreparedCase], options: RunRequest, program: Program) -> Task:
         identity = self._environment.identity

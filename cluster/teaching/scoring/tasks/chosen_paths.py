@@ -10,11 +10,20 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
+from cluster.formatting import abbreviate
 from cluster.source.declarations import read_declarations
 from cluster.source.lexer import blank_tokens
 from cluster.source.members import parse_members
 from cluster.source.tested_files import READING
+from cluster.teaching.scoring.model import doubt_codes as codes
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
+from cluster.teaching.scoring.points.helper_classes import select_students_code
+from cluster.teaching.scoring.points.java_names import collect_types
+from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.weak_tests import ARGUMENTS
+from cluster.teaching.scoring.tasks.data_access import list_paths
+from cluster.teaching.scoring.tasks.data_names import DataNames
+from cluster.teaching.scoring.tasks.visible_part import read_solution
 
 _CALL = re.compile(rf"(\.\s*+)?(?:\b([A-Z]\w*+)\s*+\.\s*+)?\b(\w++)\s*+(?=({ARGUMENTS}))")
 """Matches a call: the dot after an object, or else its class, then its name and its arguments."""
@@ -40,6 +49,21 @@ class _Member(NamedTuple):
     parameters: list[str]
     statements: list[str]
     is_lent: bool
+
+
+def doubt_chosen_paths(rubric: Rubric) -> Iterator[Doubt]:
+    """Yield a doubt if a submission can make the tests open a secret file in place of its own."""
+    assignment = rubric.assignment
+    if not (secret := list_paths(file for file in assignment.data if file.is_secret)):
+        return
+    own = collect_types(select_students_code(assignment, read_solution(assignment)))
+    if names := abbreviate(
+        find_chosen_paths(DataNames(assignment).test_code, own | rubric.policy.simple_names)
+    ):
+        cause = f"the tests open a path from the submission (in {names}), which could be {abbreviate(secret)}"
+        keep = confirm(f"path in {names}", "A submission can't choose that path, or returns the whole path")
+        change = Answer("Let the test choose the path, and pass it to the submission")
+        yield Doubt(cause, (change, keep), code=codes.EXPOSED_DATA)
 
 
 def find_chosen_paths(sources: Collection[str], submitted: Collection[str]) -> list[str]:

@@ -381,7 +381,7 @@ class Requests:
         markers = {f"{folder}/{EMPTY_FOLDER}": "" for folder in sorted(folders)}
         files = omit_files(files, find_clashing(files, markers)) if markers else files
         unit_tests = UnitTestsAsked(
-            files=guarded | markers,
+            files={**guarded, **markers},
             junit=tuple(unit.junit_jars),
             limits_per_invocation=unit.limits_per_invocation,
             secret_files=secret if self._assignment.data else UNSET,  # else a worker would guess them

@@ -9,7 +9,8 @@ from cluster.projects.data_files import NamedPaths
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.offers import offer_list
 from cluster.teaching.scoring.model.settings import ARGUMENT, FILE
-from cluster.teaching.scoring.tasks.data_access import list_paths, rank
+from cluster.teaching.scoring.tasks.data_access import list_paths
+from cluster.teaching.scoring.tasks.data_names import reaches
 from cluster.teaching.scoring.tasks.visible_part import find_given
 
 
@@ -20,7 +21,7 @@ def describe_missing_in_run(assignment: Assignment, solution: Iterable[str]) -> 
     named = NamedPaths.in_code([*solution, *(source.text for source in public)], assignment.data_paths)
     usable = (file for file in assignment.data if not (file.is_secret or file.is_hidden))
     # A folder in `show` would also reveal its other files, so each file is listed.
-    if missing := list_paths(file for file in usable if rank(named, file) and not file.is_shown(shown)):
+    if missing := list_paths(file for file in usable if reaches(named, file) and not file.is_shown(shown)):
         yield (
             f"Run will lack {abbreviate(missing)}, which the solution or the students' code names. If "
             f"students may see that data, write {offer_list('show', shown, missing)} in {FILE}"

@@ -44,7 +44,7 @@ def test_only_file_of_a_name_is_also_at_the_named_path(tmp_path, code, paths, ex
 def test_file_that_nothing_names_is_left_out(tmp_path, code, kept):
     assignment = read(tmp_path, code, "a.txt b.txt case1.txt notes.txt", **{"list.dat": "b.txt"})
     assert sorted(assignment.data_paths) == kept.split()
-    assert ("notes.txt" in assignment.list_unnamed()) is ("notes.txt" not in kept)
+    assert ("notes.txt" in [file.path for file in assignment.spare_data]) is ("notes.txt" not in kept)
 
 
 def test_file_outside_the_setting_files_is_only_for_the_tests_that_name_it(tmp_path):
@@ -64,3 +64,31 @@ def test_solution_inside_the_sources_is_a_doubt(tmp_path):
     settings = {"assignment.yml": "solution: src/main/java/bank/solution"}
     answered = read(tmp_path, "", "", **settings)
     assert (len(answered.solution), answered.warnings) == (1, ())
+
+
+@pytest.mark.parametrize(
+    ("code", "paths", "folders"),
+    [
+        ("", "saved/.gitkeep", "saved"),
+        ('f("out/plan.txt");', "out/old.bin other/old.bin", "out"),
+        ("", "src/A.java src/resources/.gitkeep solution/A.java solution/saved/.gitkeep", ""),
+        ('f("src/saved/a.txt");', "src/A.java src/saved/.gitkeep", "src/saved"),
+    ],
+)
+def test_folder_exists_if_it_is_empty_or_named(tmp_path, code, paths, folders):
+    assert read(tmp_path, code, paths).output_folders == tuple(folders.split())
+
+
+@pytest.mark.parametrize(
+    ("files", "locked"),
+    [
+        ({}, "a.txt"),
+        ({"solution/Tax.java": "class Tax { }", "solution/a.txt": "changed"}, "b.txt"),
+        ({"assignment.yml": "student_files: [a.txt]"}, ""),
+    ],
+)
+def test_resource_is_locked_unless_students_are_to_change_it(tmp_path, files, locked):
+    project = {"pom.xml": "<project/>", "src/main/resources/a.txt": "x", "src/main/resources/b.txt": "x"}
+    project["src/test/java/T.java"] = 'import org.junit.Test; class T { @Test void a() { f("/a.txt"); } }'
+    assignment = read_assignment(made(tmp_path, **project, **files))
+    assert [file.path for file in assignment.data if not assignment.can_replace(file)] == locked.split()

@@ -4,7 +4,7 @@ import attrs
 import pytest
 
 from cluster.teaching.assignments.folder import read_assignment
-from cluster.teaching.assignments.steps.data_needs import settle_data
+from cluster.teaching.assignments.steps.data_needs import assign_data, hide_data
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents
@@ -12,6 +12,7 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
+from cluster.wire.file_uses import UNLISTED, FileUse
 from tests.support.folders import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
@@ -21,10 +22,14 @@ SOLUTION = {"solution/Tax.java": 'class Tax { File file = new File("level" + n +
 def settle(folder, files, run, *, is_derived=False):
     assignment = read_assignment(made(folder, **SOLUTION, **files))
     assignment = assignment.with_cases(attrs.evolve(case, is_derived=is_derived) for case in assignment.cases)
-    rubric = Rubric(
-        assignment, build_items(assignment, None, is_solution=False), policy=Policy(protected=True)
-    )
-    rounds = settle_data(rubric, ENVIRONMENT)
+
+    def decide():
+        decided, trace = yield from assign_data(assignment, ENVIRONMENT)
+        items = build_items(decided, None, is_solution=False)
+        rubric = Rubric(decided, items, policy=Policy(protected=True), warnings=decided.warnings)
+        return (yield from hide_data(rubric, ENVIRONMENT, trace))
+
+    rounds = decide()
     results = None
     while True:
         try:
@@ -33,16 +38,25 @@ def settle(folder, files, run, *, is_derived=False):
             return end.value
 
 
-def reading(name):
-    """Return a solution that passes an input/output test if it has the file of its input."""
+def reading(name, *uses):
+    """Return a solution that opens the file of its input, and passes an input/output test if it has that."""
 
     def run(task):
-        has_files = (name(test.stdin) in task.request.files for test in task.tests)
-        return ProgramOutcome(
-            "ok", runs=tuple(CaseResult("ok" if has else "wrong_answer") for has in has_files)
+        kinds = {
+            name(test.stdin): "read" if name(test.stdin) in task.request.files else "missing"
+            for test in task.tests
+        }
+        runs = (
+            CaseResult("ok" if kinds[name(test.stdin)] == "read" else "wrong_answer") for test in task.tests
         )
+        own = (FileUse(kind, path, "Tax.java") for path, kind in kinds.items())
+        return ProgramOutcome("ok", runs=tuple(runs), file_uses=(*own, *uses))
 
     return run
+
+
+def list_roles(rubric):
+    return {file.path: (file.is_secret, file.is_hidden) for file in rubric.assignment.data}
 
 
 def list_data(rubric):
@@ -68,7 +82,8 @@ def test_computed_names_reach_only_the_tests_that_need_them(tmp_path):
     visible, hidden = list_data(rubric)
     assert visible == [["level4.txt"]]
     assert hidden == [["level4.txt", "level5.txt"]]
-    assert rubric.warnings[0].startswith("Left out, because no test needs it: level6.txt, notes.txt.")
+    assert [file.path for file in rubric.assignment.spare_data] == ["level6.txt", "notes.txt"]
+    assert rubric.warnings == ()
 
 
 def test_no_run_of_a_visible_test_has_the_file_that_a_hidden_input_names(tmp_path):
@@ -89,11 +104,50 @@ def test_program_in_a_visible_unit_test_cannot_open_the_data_of_a_hidden_input(t
     assert task.request.unit_tests.secret_files == ("level5.txt",)
 
 
-@pytest.mark.parametrize("path", ["may.txt", "../may.txt"])
-def test_named_file_that_the_solution_misses_is_a_doubt(tmp_path, path):
+@pytest.mark.parametrize(("path", "codes"), [("may.txt", []), ("../may.txt", ["unreliable_output"])])
+def test_file_that_the_solution_misses_is_a_doubt(tmp_path, path, codes):
     files = create_cases(path, "other") | {"may.txt": "3"}
-    rubric = settle(tmp_path, files, reading(lambda _input: "Tax.java"), is_derived=True)
-    assert "names may.txt, but the solution's outputs are the same without it" in rubric.warnings[0].cause
+    rubric = settle(tmp_path, files, reading(str), is_derived=True)
+    assert [doubt.code for doubt in rubric.warnings] == codes
+
+
+@pytest.mark.parametrize(
+    ("needed", "kept"), [("maps/a.txt", ["maps/a.txt"]), ("maps/b.txt", ["maps/a.txt", "maps/b.txt"])]
+)
+def test_unopened_files_of_a_listed_folder_are_kept_only_if_the_solution_depends_on_them(
+    tmp_path, needed, kept
+):
+    def run(task):
+        uses = (FileUse("examined", "maps", "Map.java"), FileUse("read", "maps/a.txt", "Map.java"))
+        verdict = "ok" if needed in task.request.files else "wrong_answer"
+        return ProgramOutcome("ok", runs=(CaseResult(verdict),), file_uses=uses)
+
+    files = {"1.in": "", "1.out": "1", "maps/a.txt": "x", "maps/b.txt": "x"}
+    files["solution/Map.java"] = 'class Map { File[] all = new File("maps").listFiles(); }'
+    assert sorted(list_roles(settle(tmp_path, files, run))) == kept
+
+
+@pytest.mark.parametrize("result", [ProgramOutcome("refused"), ProgramOutcome("ok", file_uses=(UNLISTED,))])
+def test_names_decide_if_the_cluster_cannot_report_the_files(tmp_path, result):
+    files = create_cases("4") | {"level4.txt": "x", "notes.txt": "x"}
+    assert [*list_roles(settle(tmp_path, files, lambda _task: result))] == ["level4.txt"]
+
+
+@pytest.mark.parametrize(
+    ("uses", "writable", "secret"),
+    [
+        ([("read", "a.txt", "Tax.java")], ("*",), []),
+        ([("read", "a.txt", "Tax.java"), ("read", "b.txt", "")], (), ["b.txt"]),
+        ([("written", "a.txt", "Tax.java"), ("read", "b.txt", "")], ("a.txt",), ["b.txt"]),
+        ([("read", "a.txt", "Tax.java"), ("examined", "b.txt", "Tax.java")], (), ["b.txt"]),
+    ],
+)
+def test_files_are_guarded_only_if_the_tests_rely_on_some(tmp_path, uses, writable, secret):
+    files = {"T.java": "import org.junit.Test; class T { @Test void a() { } }", "a.txt": "x", "b.txt": "x"}
+    result = ProgramOutcome("ok", file_uses=tuple(FileUse(*use) for use in uses))
+    assignment = settle(tmp_path, files, lambda _task: result).assignment
+    assert assignment.settings.writable_files == writable
+    assert [file.path for file in assignment.data if file.is_secret] == secret
 
 
 def test_file_is_secret_unless_the_solution_opens_it(tmp_path):
@@ -110,7 +164,7 @@ def test_file_is_secret_unless_the_solution_opens_it(tmp_path):
         )
 
     rubric = settle(tmp_path, {"T.java": test, "assignment.yml": "hidden: [b]", **data}, run)
-    assert {file.path: (file.is_secret, file.is_hidden) for file in rubric.assignment.data} == {
+    assert list_roles(rubric) == {
         "cases/1.src": (False, False),
         "cases/1.want": (True, False),
         "cases/2.src": (False, True),

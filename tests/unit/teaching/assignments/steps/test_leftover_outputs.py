@@ -31,31 +31,33 @@ def create_if_missing(case, files):
 
 
 @pytest.mark.parametrize(
-    ("program", "content", "outputs", "settings", "is_given", "likeliest"),
+    ("program", "content", "outputs", "settings", "is_given", "is_doubt"),
     [
-        (overwrite, "a\n", {}, "", False, None),
-        (overwrite, "A\n", {}, "", False, None),
-        (overwrite, "A\n", OUTPUTS, "", False, None),
-        (overwrite, "A\n", OUTPUTS, LISTED, True, None),
-        (append, "b\na\nb\n", {}, "", False, None),
-        (append, "old\n", OUTPUTS, "", False, None),
-        (create_if_missing, "a\n", {}, "", False, None),
-        (append, "start\n", {}, "", True, GIVEN),
-        (append, "a\n", {}, LISTED, True, None),
-        (append, "a\n", {"1.out": "a\na\n"}, "", True, None),
-        (update, "a\n", {}, "", True, None),
-        (None, "a\n", OUTPUTS, "", False, None),
-        (None, "a\n", OUTPUTS, LISTED, True, None),
-        (None, "start\n", OUTPUTS, "", True, LEFTOVER),
-        (None, "start\n", {"1.out": "start\na", "2.out": "start\nb"}, "", True, GIVEN),
+        (overwrite, "a\n", {}, "", False, False),
+        (overwrite, "A\n", {}, "", False, False),
+        (overwrite, "A\n", OUTPUTS, "", False, False),
+        (overwrite, "A\n", OUTPUTS, LISTED, True, False),
+        (append, "b\na\nb\n", {}, "", False, False),
+        (append, "old\n", OUTPUTS, "", False, False),
+        (create_if_missing, "a\n", {}, "", False, False),
+        (append, "start\n", {}, "", True, True),
+        (append, "a\n", {}, LISTED, True, False),
+        (append, "a\n", {"1.out": "a\na\n"}, "", True, False),
+        (update, "a\n", {}, "", True, False),
+        (None, "a\n", OUTPUTS, "", False, False),
+        (None, "a\n", OUTPUTS, LISTED, True, False),
+        (None, "start\n", OUTPUTS, "", True, True),
+        (None, "start\n", {"1.out": "start\na", "2.out": "start\nb"}, "", True, True),
     ],
 )
 def test_a_leftover_is_withheld_and_a_file_to_update_is_given(
-    tmp_path, program, content, outputs, settings, is_given, likeliest
+    tmp_path, program, content, outputs, settings, is_given, is_doubt
 ):
     files = INPUTS | outputs | {"plan.txt": content}
     assignment = finish(
         withhold_leftovers(*prepare(tmp_path, program, files, f"output_file: plan.txt\n{settings}"))
     )
     assert bool(assignment.data) == is_given
-    assert [doubt.answers[0].settings for doubt in assignment.warnings] == ([likeliest] if likeliest else [])
+    assert [[each.settings for each in doubt.answers] for doubt in assignment.warnings] == [
+        [GIVEN, LEFTOVER]
+    ] * is_doubt

@@ -2,7 +2,8 @@
 
 import pytest
 
-from cluster.teaching.assignments.steps.output_folders import add_output_folders, drop_filled_folders
+from cluster.teaching.assignments.empty_folders import drop_filled_folders
+from cluster.teaching.assignments.steps.output_folders import add_output_folders
 from tests.support.teaching.fake_solution import finish, prepare
 
 SETTING = "output_file: reports/plan.txt"
@@ -33,7 +34,6 @@ def announce_folder(case, files):
     [
         (None, KEPT, SETTING, ("reports",)),
         (None, {"reports/plan.txt": "30"}, SETTING, ("reports",)),
-        (None, {"reports/table.txt": ""}, SETTING, ()),
         (None, KEPT, f"{SETTING}\nleave_out: [reports]", ()),
         (write_anyway, KEPT, SETTING, ("reports",)),
         (write_anyway, {}, SETTING, ()),
@@ -41,7 +41,7 @@ def announce_folder(case, files):
         (create_folder, KEPT, SETTING, ()),
         (announce_folder, KEPT, "output_file: [reports/plan.txt, stdout]", ()),
         (need_folder, KEPT, "", ("reports",)),
-        (write_anyway, KEPT, "", ()),
+        (write_anyway, KEPT, "", ("reports",)),
     ],
 )
 def test_a_folder_exists_as_in_the_assignment_unless_the_solution_needs_the_opposite(

@@ -13,9 +13,9 @@ from cluster.teaching.scoring.model.settings import JavaSettings, Settings
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.published.version import create_version, decode_version, encode_version
-from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from tests.support.folders import made
+from tests.support.teaching.data_roles import settle_by_names
 from tests.support.teaching.exercise_world import build_version
 from tests.support.teaching.problem_packages import icpc, write
 
@@ -46,7 +46,7 @@ def test_students_see_the_starter_code_and_what_it_is_given(tmp_path):
     assert {file.name: file.locked for file in version.files} == {
         "Bank.java": False,
         "Payer.java": True,
-        "rates.txt": False,
+        "rates.txt": True,
     }
 
 

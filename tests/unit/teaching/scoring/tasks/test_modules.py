@@ -11,9 +11,9 @@ from cluster.teaching.scoring.files.trees import tree_of
 from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
-from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from tests.support.folders import made
+from tests.support.teaching.data_roles import settle_by_names
 
 MAIN, TEST = "src/main/java/", "src/test/java/"
 JUNIT = "import org.junit.jupiter.api.Test;"

@@ -16,8 +16,8 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, Reason, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
-from cluster.teaching.scoring.tasks.data_access import settle_by_names
 from tests.support.folders import made
+from tests.support.teaching.data_roles import settle_by_names
 from tests.support.teaching.grading_course import FULL, TESTS
 
 
