@@ -112,35 +112,7 @@ def test_tests_by_input_and_output_give_the_points_of_grade(url, tmp_path, files
     assert points == {"right": exercise.points_max, "wrong": 0, "broken": 0}
 
 
-@pytest.mark.lengthy
-def test_response_to_a_forbidden_use_depends_on_no_test_and_exports_withhold_its_grade(
-    command, url, tmp_path
-):
-    shutil.copytree(BANK, "bank")
-    rules = ("--name", make_unique_name(), "--attempts", "1")
-    link = command("publish", "--gateway", url, "bank", *rules).splitlines()[-2]
-    made(tmp_path, **{"class.csv": "Name,Login\nAnn Lee,ann\nBo Kim,bo\n"})
-    rows = csv.DictReader(io.StringIO(command("exercises", "links", link, "class.csv").lstrip("\ufeff")))
-    ann, bo = (row["Link"] for row in rows)
-    responses = set()
-    for condition in ("amount == 4711", "amount == 1234567"):  # only a hidden test reaches the first
-        use = f"void withdraw(int amount) {{ if ({condition}) getClass().getDeclaredFields();"
-        made(tmp_path, **{"own/Account.java": SOLUTION.replace("void withdraw(int amount) {", use)})
-        responses.update(command("submit", student, "own", status=1) for student in (ann, bo))
-    (response,) = responses
-    assert "Account.java:" in response
-    window = "class Window extends javax.swing.JFrame { Window() { setVisible(true); } }"
-    made(tmp_path, **{"own/Account.java": SOLUTION, "own/Window.java": window})
-    assert command("submit", bo, "own").splitlines()[-1] == "10 of 10 points"
-
-    command("exercises", "export", link, "out", status=78)
-    table = csv.DictReader(io.StringIO(Path("out/grades.csv").read_text(encoding="utf-8-sig")))
-    assert [(row["Points"], row["Remarks"]) for row in table] == [("", "in doubt"), ("10", "")]
-    command("exercises", "change", ann, "--points", "4")
-    command("exercises", "students", link)
-
-
-def test_doubt_names_the_line_of_a_guarded_use_only_for_a_visible_test(command, url, tmp_path):
+def test_response_names_the_line_of_a_guarded_use_only_for_a_visible_test(command, url, tmp_path):
     calc = "class Calc { static int square(int n) {\n%s } }"
     test = """import org.junit.jupiter.api.*; class CalcTest {
         @Test void two() { Assertions.assertEquals(Rates.four, Calc.square(2)); }
@@ -158,7 +130,7 @@ def test_doubt_names_the_line_of_a_guarded_use_only_for_a_visible_test(command, 
     for given, is_visible in ((2, True), (0, False)):
         made(tmp_path, **{"own/Calc.java": calc % f"if (n == {given}) Rates.four = 0; return 0;"})
         response = command("submit", row["Link"], "own", status=1)
-        assert "uses an attempt" in response
+        assert " of 10 points" in response.splitlines()[-1]
         assert ("Calc.java:2: calls, changes or returns Rates.four" in response) == is_visible
 
 

@@ -191,10 +191,13 @@ def test_a_seal_or_marks_lock_out_no_gateway_of_the_last_release(database, gatew
 
 
 @shared
-def test_a_version_that_the_last_release_cannot_decode_locks_it_out(database, gateway):
+@pytest.mark.parametrize("confirmed", [(), ("ann: may use reflection",)])
+def test_a_version_that_the_last_release_would_misread_locks_it_out(database, gateway, confirmed):
     world = GradebookWorld(gateway())
     exam = build_exam(3)
-    measured = attrs.evolve(exam, rubric=attrs.evolve(exam.rubric, needs_hidden_tests=False))
+    answered = {"assignment": exam.rubric.assignment.with_settings(confirmed=confirmed)}
+    change = answered if confirmed else {"needs_hidden_tests": False}
+    measured = attrs.evolve(exam, rubric=attrs.evolve(exam.rubric, **change))
     world.ask("POST", "/v1/exercises", describe_publication(version=measured))
     with start_process(database) as last:
         assert NEWER in last(OPENS)

@@ -389,7 +389,7 @@ class Student(msgspec.Struct, frozen=True):
         number: identifies the student in paths.
         id: the id of the class list, or of the learning platform.
         platform: the learning platform that sent the student; empty for a personal link.
-        attempts: the stored submissions; `pending` of them have no result yet.
+        attempts: the stored submissions; `pending` of them have no result yet, or wait for their plain run.
         counted: the number of the attempt that gives the grade; without a graded one, that of the last.
         credential: of the personal link; absent if it is revoked, or if a platform sent the student.
         undelivered: why the grade has not reached the platform; empty if it has, or if there is none.
@@ -400,8 +400,10 @@ class Student(msgspec.Struct, frozen=True):
         delivery: of the grade to the platform; `none` without a grade or a platform.
         unsubmitted: the time of a draft with new work since the last attempt; absent if there is none.
         extension_overtaken: present if the deadline of `adjustments` has given way to the class's later one.
-        doubts: present while attempts in doubt could change the grade, which is null until you decide.
-        refused: those of `attempts` that were refused for a forbidden use, at no cost; absent if none.
+        doubts: present while attempts in doubt could change the grade, which is null until you decide. If a
+            plain run has found the doubt, the student and the platform have the lower points meanwhile.
+        refused: those of `attempts` that a restriction has stopped, at no cost; absent if there are none.
+        deferred: true while the student has not corrected such an attempt yet; otherwise absent.
         unmarked, provisional: present while parts of the attempt that counts have no marks, and `grade` is
             null: their names, and the points so far.
         tests, marks: present if a person marks parts: the points of the attempt that counts, before a
@@ -444,6 +446,7 @@ class Student(msgspec.Struct, frozen=True):
     sealed: bool | UnsetType = UNSET
     outdated: bool | UnsetType = UNSET
     awaits_regrade: bool | UnsetType = UNSET
+    deferred: bool | UnsetType = UNSET
 
     @property
     def accepted_attempts(self) -> int:
@@ -465,6 +468,8 @@ class Student(msgspec.Struct, frozen=True):
             remarks.append("being graded")
         if self.doubts:
             remarks.append("in doubt")
+        if self.deferred:
+            remarks.append("stopped by a restriction")
         if self.unmarked:
             remarks.append(f"unmarked: {' and '.join(self.unmarked)}")
         if self.marked_attempt:
@@ -597,7 +602,7 @@ class AttemptResult(msgspec.Struct, frozen=True):
     Attributes:
         points: null if it could not be graded, or is in doubt. `message` then says why.
         message: the main remark, such as that a class is missing.
-        compiler: the compiler's messages; without points, the lines that have a forbidden use.
+        compiler: the compiler's messages; without points, the lines that a restriction has stopped.
         tests: failures first. Tests that a missing class keeps from running are left out.
         feedback: all of this as text.
     """
@@ -626,6 +631,7 @@ class _AttemptState(msgspec.Struct, frozen=True, kw_only=True):
     doubt: DoubtState | UnsetType = UNSET
     after_penalty: float | UnsetType = UNSET
     sealed: bool | UnsetType = UNSET
+    deferred: bool | UnsetType = UNSET
 
 
 class AttemptSummary(_AttemptState, frozen=True):
@@ -641,8 +647,11 @@ class AttemptSummary(_AttemptState, frozen=True):
         returned: the teacher has given this attempt back, so it does not count towards the limit.
         late: it was submitted after the student's deadline.
         accepted: true if it is a draft that the teacher has accepted; otherwise absent.
-        doubt: present if it is `ungraded` until the teacher decides. An `open` one uses an attempt. A
-            `correctable` one has a forbidden use: it uses no attempt, and the next submission replaces it.
+        doubt: present if it is `ungraded` for now. An `open` one uses an attempt, and waits for the teacher.
+            A restriction has stopped a `correctable` one: it uses no attempt, and the next submission
+            replaces it.
+        deferred: true if it is `correctable`, and will be graded as it is unless the student replaces it in
+            time. Without this field, a `correctable` attempt waits for the teacher.
         sealed: true while its student gets only the visible tests. It is then `graded`, without any points.
     """
 

@@ -14,6 +14,7 @@ from cluster.source.declarations import read_declarations
 from cluster.source.lexer import strip_code
 from cluster.teaching.migrations.exercise_data import restrict_stored_data
 from cluster.teaching.migrations.exercise_protection import protect_stored, withhold_stored_jars
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.points.protection import read_starter, select_in_jars
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -21,12 +22,17 @@ from cluster.teaching.scoring.points.rubric import Rubric
 _QUALIFIER = re.compile(r"(?<![\w.])((?:[a-z]\w*+\.)*[a-z]\w*+)\.[A-Z*]")
 """The package of an import or of a qualified name."""
 
+_PERMISSION = re.compile(r"\Amay (?!not )|: may ")
+"""An entry of `confirmed` that changes what a submission may do."""
+
 _IDLE = "idle_program_earns_all"
 DROPPED_FIELDS = frozenset({_IDLE, "is_solution_suspect", "solution_failure", "starter_earns_all"})
 """Fields that served only the verification before publishing."""
 
 _PUBLISH_AGAIN = Answer("Publish again: `publish` and Check then ask about these tests")
-_IDLE_DOUBT = Doubt("a program that does nothing gets all points of the tests", (_PUBLISH_AGAIN,))
+_IDLE_DOUBT = Doubt(
+    "a program that does nothing gets all points of the tests", (_PUBLISH_AGAIN,), code=codes.FREE_POINTS
+)
 
 
 def merge_fields(encoded: list[Any]) -> dict[str, Any]:
@@ -35,6 +41,12 @@ def merge_fields(encoded: list[Any]) -> dict[str, Any]:
     if merged.get(_IDLE):  # only a run has shown this
         merged["warnings"] = (_IDLE_DOUBT,)
     return {name: value for name, value in merged.items() if name not in DROPPED_FIELDS}
+
+
+def is_misread_by_last_release(rubric: Rubric) -> bool:
+    """Whether release 0.11.0 can't decode a version, or would ignore an answer that changes its points."""
+    has_permission = any(map(_PERMISSION.search, rubric.assignment.settings.confirmed))
+    return rubric.needs_hidden_tests is not None or has_permission
 
 
 def _doubt_unchecked(rubric: Rubric) -> Rubric:
@@ -47,7 +59,9 @@ def _doubt_unchecked(rubric: Rubric) -> Rubric:
         return rubric
     accept = Answer("Programs need only end without an error", {"expected": "any"})
     doubt = Doubt(
-        f"tests without `expected` accept any output ({abbreviate(names)})", (_PUBLISH_AGAIN, accept)
+        f"tests without `expected` accept any output ({abbreviate(names)})",
+        (_PUBLISH_AGAIN, accept),
+        code=codes.FREE_POINTS,
     )
     return attrs.evolve(rubric, warnings=(*rubric.warnings, doubt))
 

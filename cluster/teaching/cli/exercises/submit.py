@@ -15,33 +15,26 @@ import click
 import msgspec
 
 from cluster.api.times import format_time
-from cluster.cli.announcements import describe_largest, select_named
 from cluster.cli.json_output import json_option, print_json
 from cluster.cli.options import ca_file_option
 from cluster.client.calls import PATIENCE_S, POLL_S
 from cluster.client.errors import NoResponse
 from cluster.client.retry import Retry
 from cluster.errors import ClusterError, JobError, ProblemCode, Refused, Rejected
-from cluster.formatting import NAMED_MAX, abbreviate, format_size, number, shown
-from cluster.projects.model import find_project_folder, read_project
+from cluster.formatting import NAMED_MAX, abbreviate, number, shown
 from cluster.source.declarations import read_declarations
-from cluster.source.java_text import DESCRIPTORS, ENDING, expected_path
+from cluster.source.java_text import expected_path
 from cluster.teaching.api.exercises import (
-    SUBMISSION_BYTES_MAX,
-    SUBMISSION_FILES_MAX,
     Attempt,
     AttemptTimeout,
     StudentProgram,
     StudentView,
 )
+from cluster.teaching.cli.exercises.submitted_files import Selection, read_files, read_sources
 from cluster.teaching.cli.printing import print_advice, print_warnings
 from cluster.teaching.client.exercises import StudentClient
-from cluster.text_files import decode_source
 
 EXIT_POINTS_MISSING = 1
-
-_DATA_BYTES_MAX = 64 * 1024
-"""Size of a data file outside the resources that is sent. Larger ones are hardly the student's work."""
 
 _VIEW_S = 5.0
 
@@ -49,13 +42,6 @@ _NO_CLASS = "javacluster.CompileOnly"
 """A main class that no program has, so that a run ends after its compilation."""
 
 _ERRORS_SHOWN = 3
-
-
-class _Selection(msgspec.Struct, frozen=True):
-    """Which files of a project are sent. By default all are, and the gateway ignores those it has itself."""
-
-    locked: frozenset[str] = frozenset()
-    tests: bool = True
 
 
 @click.command()
@@ -69,9 +55,9 @@ class _Selection(msgspec.Struct, frozen=True):
 def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: bool) -> None:
     """Submit the project in FOLDER, one source or an archive to the exercise at LINK, and print the result.
 
-    Put LINK in quotes. The sources and the resources are sent without build output, and tests only if the
-    exercise grades them. The exit status is 1 if points are missing, or while they are sealed, if a visible
-    test fails.
+    Put LINK in quotes. The sources, resources and data files are sent without build output and documents, and
+    tests only if the exercise grades them. The exit status is 1 if points are missing, or while they are
+    sealed, if a visible test fails.
 
     If attempts are limited, it asks before it submits several versions of a class, or code that does not
     compile. It also asks before late work that loses points, and before an attempt that may replace a marked
@@ -86,9 +72,9 @@ def submit(ctx: click.Context, link: str, folder: Path, *, yes: bool, dry_run: b
     if view and view.refusal and (dry_run or not selection):  # an earlier command may have come in time
         raise JobError(f"{view.title}: {view.refusal}")
     if view and not selection:
-        selection = _Selection(frozenset(file.name for file in view.files if file.locked), view.grades_tests)
-    selection = selection or _Selection()
-    files = _read_files(folder, selection.locked, tests=selection.tests)
+        selection = Selection.of(view)
+    selection = selection or Selection()
+    files = read_files(folder, selection)
     action = "would submit" if dry_run else "submitting"
     _print_files(f"{view.title}: {action}" if view else action, [*files])
     if view:
@@ -144,14 +130,14 @@ def _locate_note(link: str) -> Path:
     return cache / "javacluster" / f"unconfirmed-{hashlib.sha256(os.fsencode(link)).hexdigest()}.json"
 
 
-def _read_note(note: Path) -> _Selection | None:
+def _read_note(note: Path) -> Selection | None:
     with suppress(OSError, msgspec.DecodeError):
-        return msgspec.json.decode(note.read_bytes(), type=_Selection)
+        return msgspec.json.decode(note.read_bytes(), type=Selection)
     return None
 
 
 @contextmanager
-def _keep_note(note: Path, selection: _Selection) -> Iterator[None]:
+def _keep_note(note: Path, selection: Selection) -> Iterator[None]:
     """Note a selection until the gateway accepts or rejects it: only the same files keep their time."""
     with suppress(OSError):
         note.parent.mkdir(parents=True, exist_ok=True)
@@ -260,59 +246,6 @@ def _confirm(view: StudentView) -> None:
         question.append("It replaces your grade, even with fewer points.")
     if not click.confirm(" ".join([*question, "Submit anyway?"]), err=True):
         raise JobError("nothing was submitted, and no attempt was used")
-
-
-def _read_files(path: Path, locked: Collection[str], *, tests: bool) -> dict[str, bytes]:
-    """Return the files to submit, by their paths in the project."""
-    if not path.is_dir() and path.suffix != ".java":
-        from cluster.teaching.cli.exercises.archives import extract, is_archive  # slow to import
-
-        if is_archive(path):
-            with extract(path) as folder:
-                return _read_files(folder, locked, tests=tests)
-    if not path.is_dir():
-        found = {path.name: path}
-    else:
-        project = read_project(find_project_folder(path) or path)
-        names = [name for module in project.modules for name in (*module.sources, *module.resources.values())]
-        for module in project.modules if tests else ():
-            names += (*module.tests, *module.test_resources.values())
-        data = (name for module in project.modules for name in module.data if name.endswith((".txt", ".csv")))
-        names += [name for name in data if (project.folder / name).stat().st_size <= _DATA_BYTES_MAX]
-        found = {name: project.folder / name for name in names if name not in locked}
-    if not any(name.endswith(".java") for name in found):
-        raise JobError(f"{path}: there is no Java source: name the folder of your project")
-    _check_size(path, found.values())
-    # The list of the submission has only the names of links.
-    links = [file for file in found.values() if file.is_symlink()]
-    for link in sorted({*links} - {*select_named(links, [path])}):
-        print_warnings([f"{link} is a link to {link.resolve()}, whose content is submitted"])
-    return {name: file.read_bytes() for name, file in found.items()}
-
-
-def _check_size(path: Path, files: Collection[Path]) -> None:
-    if len(files) > SUBMISSION_FILES_MAX:
-        raise JobError(
-            f"{path}: there are {len(files)} files, and a submission may have {SUBMISSION_FILES_MAX}: "
-            "name the exercise's own folder"
-        )
-    size = sum(file.stat().st_size for file in files)
-    if size <= SUBMISSION_BYTES_MAX:
-        return
-    excess = f"{size} bytes, and a submission may have {format_size(SUBMISSION_BYTES_MAX)}"
-    if not path.is_dir():
-        raise JobError(f"{path}: the file has {excess}: shorten it")
-    raise JobError(
-        f"{path}: the files have {excess}: name the exercise's own folder. {describe_largest(files)}"
-    )
-
-
-def read_sources(files: Mapping[str, bytes]) -> dict[str, str]:
-    return {
-        name: decode_source(content).text
-        for name, content in files.items()
-        if name.endswith(ENDING) and name.rpartition("/")[2] not in DESCRIPTORS
-    }
 
 
 def describe_versions(sources: Mapping[str, str], starter: Collection[str]) -> Iterator[str]:

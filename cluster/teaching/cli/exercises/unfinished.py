@@ -18,11 +18,13 @@ _HELD = "these grades wait for a regrade, and exports leave them out"
 
 
 def check_grades(exercise: Exercise, students: Sequence[Student]) -> None:
-    """Report the outdated grades and the doubts of an exercise.
+    """Report the unfinished and outdated grades and the doubts of an exercise.
 
     Raises:
         ConfigError: there are doubts, or grades wait for a regrade.
     """
+    if pending := [each.id for each in students if each.pending]:
+        print_warnings([f"Still being graded, so these grades may change: {abbreviate(pending)}"])
     if marked := [each.id for each in students if each.outdated and not each.awaits_regrade]:
         print_warnings([_describe_marked(exercise.name, marked)])
     held = [each.id for each in students if each.awaits_regrade]

@@ -245,8 +245,7 @@ export class Assignment {
       ["Download", () => downloadProject(playground.project)],
       ["Reset to the starter code", reset],
     ];
-    if (playground.canRestore) items.push(["Restore replaced code", () => playground.restore()]);
-    return items;
+    return [...items, ...playground.listReplaced()];
   }
 
   #showBanner() {
@@ -333,8 +332,7 @@ export class Assignment {
     const { number, created, submission } = attempt;
     if (submission) this.#reminder.noteSubmission(number, this.#drafts.fromAttempt(attempt));
     const restore = () => {
-      const skipped = Object.keys(submission?.files_base64 ?? {});
-      const note = skipped.length ? ` Files that are not UTF-8 were left out: ${skipped.join(", ")}.` : "";
+      const note = this.#drafts.describeLeftOut(attempt);
       this.#playground.replace(
         this.#drafts.fromAttempt(attempt),
         `This is the code of attempt ${number}.${note}`,

@@ -81,6 +81,20 @@ export class Drafts extends SavedProjects {
     return this.complete({ files: files.filter((file) => !locked.has(identify(file))) });
   }
 
+  /** Return a sentence that says which files of an attempt `fromAttempt` leaves out; empty if there are none.
+   * @param {Attempt} attempt */
+  describeLeftOut(attempt) {
+    const kept = new Set(this.fromAttempt(attempt).files.map(({ text }) => text.replaceAll("\r\n", "\n")));
+    const changed = Object.entries(attempt.submission?.files ?? {})
+      .filter(([, text]) => !kept.has(text.replaceAll("\r\n", "\n")))
+      .map(([name]) => name);
+    const binary = Object.keys(attempt.submission?.files_base64 ?? {});
+    return [
+      binary.length ? ` Files that are not UTF-8 were left out: ${binary.join(", ")}.` : "",
+      changed.length ? ` This page does not use your version of ${changed.join(", ")}.` : "",
+    ].join("");
+  }
+
   /** @param {Draft} draft */
   fromDraft({ files, args, stdin }) {
     return this.complete({
@@ -110,7 +124,7 @@ export class Drafts extends SavedProjects {
 
   /** @param {Project} current */
   replaced(current) {
-    return super.replaced(current).map((project) => this.complete(project));
+    return super.replaced(current).map((project) => ({ ...this.complete(project), time: project.time }));
   }
 
   /** List the starter files that a later version has added or changed, and that a project has in another form.

@@ -72,7 +72,8 @@ async function start(signedIn, link) {
   await claimDrafts(link.owner, drafts, stored?.draft ?? null);
   // Without a draft, the student goes on from the last attempt.
   const last = drafts.load() || stored?.draft ? undefined : view.attempts.at(-1);
-  const resumed = last ? [drafts.fromAttempt(await gateway.attempt(last.number))] : [];
+  const attempt = last && (await gateway.attempt(last.number));
+  const resumed = attempt ? [drafts.fromAttempt(attempt)] : [];
   const parent = el("div", { id: "code" });
   root.replaceChildren(parent);
   root.classList.add("exercise");
@@ -91,7 +92,8 @@ async function start(signedIn, link) {
   countdown.watch(playground.workspace);
   root.querySelector("#saving")?.prepend(countdown.element);
   root.querySelector("#views")?.append(countdown.copy);
-  if (last) playground.announce(`This is the code of attempt ${last.number}.`);
+  if (attempt)
+    playground.announce(`This is the code of attempt ${attempt.number}.${drafts.describeLeftOut(attempt)}`);
   playground.workspace.check();
   $("skip").addEventListener("click", () => {
     assignment.showCode();

@@ -74,10 +74,11 @@ function drawRemarks(row) {
     row.unsubmitted && drawTag("draft not submitted", "caution"),
     pending > 0 && drawTag("being graded"),
     row.unmarked && drawTag(row.marked_attempt ? "marks on another attempt" : "unmarked", "caution"),
+    row.doubts && drawTag("in doubt", "caution"),
+    row.deferred && drawTag("stopped by a restriction", "caution"),
     attempts > pending &&
-      !grade &&
-      !row.unmarked &&
-      drawTag(row.doubts ? "in doubt" : "not graded", "caution"),
+      !(grade || row.unmarked || row.doubts || row.deferred) &&
+      drawTag("not graded", "caution"),
     row.outdated && drawOutdated(row.awaits_regrade),
     Boolean(grade?.penalty) && drawTag("late", "caution"),
     grade?.manual && drawTag("manual"),

@@ -239,12 +239,12 @@ export class GradebookScreen {
     const texts = [
       ...notes.map(capitalize),
       doubts.length > 0 && "New attempts get no points until you decide.",
-      withheld && `In doubt, and neither exported nor sent: ${count(withheld, "grade")}.`,
+      withheld && `In doubt, and not exported: ${count(withheld, "grade")}.`,
     ];
     redraw(
       this.#doubts,
       ...texts.flatMap((text) => (text ? [el("span", {}, ...drawText(text))] : [])),
-      all.length ? button({}, () => decideDoubts(this.#page, id, all), "Decide…") : "",
+      all.length ? button({}, () => decideDoubts(this.#page, id, all, this.#rows), "Decide…") : "",
     );
   }
 

@@ -219,7 +219,7 @@ export function drawResult({ number, result, timeout, after_penalty, sealed }, w
 export function drawAttempts({ attempts, grade }, shown, open) {
   const items = attempts.toReversed().map((attempt) => {
     const { number, created, status, late, kept, returned, accepted, doubt } = attempt;
-    const ungraded = doubt ? { open: "in doubt", correctable: "forbidden use" }[doubt] : "not graded";
+    const ungraded = doubt ? { open: "in doubt", correctable: "restricted" }[doubt] : "not graded";
     const graded = attempt.sealed ? "sealed" : formatShare(getNetScore(attempt));
     const outcome = { pending: "waiting", ungraded, graded }[status];
     const row = button(

@@ -326,7 +326,7 @@ export class ReviewScreen {
       this.#facts.replaceChildren(...drawStudent(details));
       redraw(this.#corrections, ...this.#drawCorrections(student));
       const { doubts = [] } = student;
-      const decide = () => decideDoubts(this.#page, this.#place.exercise ?? "", doubts);
+      const decide = () => decideDoubts(this.#page, this.#place.exercise ?? "", doubts, [student]);
       this.#warnings.replaceChildren(
         ...warnings.map((text) => el("p", { class: "remark" }, capitalize(text))),
         ...doubts.map(({ cause }) =>

@@ -25,7 +25,7 @@ from cluster.teaching.exercise_server.service.teachers import Scope, TeacherCall
 from cluster.teaching.exercise_server.store import attempts, drafts, exercises
 from cluster.teaching.exercise_server.store.drafts import DraftRecord
 from cluster.teaching.exercise_server.store.quota import has_room
-from cluster.teaching.scoring.published.grader import is_submittable
+from cluster.teaching.scoring.published.file_names import is_submittable
 
 STUDENT_DRAFT = f"{STUDENT}/draft"
 PUNCTUAL_DRAFT = f"{STUDENT_DRAFT}/punctual"

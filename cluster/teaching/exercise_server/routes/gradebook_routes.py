@@ -30,11 +30,17 @@ from cluster.teaching.exercise_server.routes.endpoints import (
 )
 from cluster.teaching.exercise_server.routes.teacher_routes import EXERCISE
 from cluster.teaching.exercise_server.service.adjustments import adjust_student
-from cluster.teaching.exercise_server.service.documents import decode_attempt, describe_student, read_doubts
+from cluster.teaching.exercise_server.service.documents import (
+    add_finding,
+    decode_attempt,
+    describe_student,
+    read_doubts,
+)
 from cluster.teaching.exercise_server.service.enrolment import identify_students
 from cluster.teaching.exercise_server.service.marks import list_comments, save_marks, warn_of_marks
 from cluster.teaching.exercise_server.service.outcome_table import tabulate_outcomes
 from cluster.teaching.exercise_server.service.outdated import Outdated, read_outdated
+from cluster.teaching.exercise_server.service.plain_runs import read_findings
 from cluster.teaching.exercise_server.service.preview import Grades, open_change
 from cluster.teaching.exercise_server.service.problems import NotFound, QuotaFull
 from cluster.teaching.exercise_server.service.rules import check_extension, list_warnings
@@ -186,6 +192,7 @@ def _describe_students(scope: Scope, selection: Selection, found: list[Standing]
     unsubmitted = drafts.list_unsubmitted(scope.execute, selection)
     deliveries = lti.list_deliveries(scope.execute, selection)
     doubts = read_doubts(scope.execute, found)
+    findings = read_findings(scope.execute, [selection])
     outdated = read_outdated(scope.execute, found)
     sign = scope.call.sign_for_token
 
@@ -194,6 +201,8 @@ def _describe_students(scope: Scope, selection: Selection, found: list[Standing]
         student = describe_student(
             standing, sign, deliveries.get(at), unsubmitted.get(at), doubts.get(at, {}), scope.now
         )
+        if at in findings:
+            student = add_finding(student, findings[at])
         if at not in outdated:
             return student
         return replace(student, outdated=True, awaits_regrade=outdated[at] is Outdated.HELD or UNSET)

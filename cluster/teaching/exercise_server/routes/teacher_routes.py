@@ -65,6 +65,7 @@ from cluster.teaching.exercise_server.store.deletions import Deletion
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, draw_id
 from cluster.teaching.exercise_server.store.quota import list_quota_warnings
 from cluster.teaching.exercise_server.store.scratch import Extent
+from cluster.teaching.migrations.exercise_versions import is_misread_by_last_release
 from cluster.teaching.scoring.published.comparison import digest_tests, have_same_tests
 from cluster.teaching.scoring.published.version import describe_task
 
@@ -102,8 +103,8 @@ class Publisher(Endpoints):
             with open_change(source, find_extent(source.execute, earlier or first, asked)) as target:
                 before = _begin_change(target.engine, earlier) if earlier else None
                 record, course, parts = store_publication(target.engine, earlier, new, dated, target.now)
-                if loaded.version.rubric.needs_hidden_tests is not None:
-                    target.engine.lock_out_last_release()  # it can't decode a version with this field
+                if is_misread_by_last_release(loaded.version.rubric):
+                    target.engine.lock_out_last_release()
                 scope = Scope(target.engine, call, target.now, record, None)
                 exercise = describe_change(
                     scope, before, course.id if course else "", list_overrides(asked.rules)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
-from functools import partial
 from typing import Literal, NamedTuple
 
 import attrs
@@ -27,6 +26,7 @@ from cluster.teaching.api.exercises import (
 )
 from cluster.teaching.api.gradebook import Course, CourseExercise
 from cluster.teaching.exercise_server.service.credentials import Credential, Sign
+from cluster.teaching.exercise_server.service.plain_runs import Finding, count_in_doubt
 from cluster.teaching.exercise_server.service.problems import NotFound
 from cluster.teaching.exercise_server.service.rules import count_left, list_overrides
 from cluster.teaching.exercise_server.service.standings import (
@@ -46,8 +46,8 @@ from cluster.teaching.exercise_server.store.attempts import (
 from cluster.teaching.exercise_server.store.courses import CourseRecord, Offering
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection, VersionRecord
 from cluster.teaching.exercise_server.store.lti import Delivery
-from cluster.teaching.scoring.gradebook.grades import is_late
-from cluster.teaching.scoring.published.grader import is_submittable
+from cluster.teaching.scoring.gradebook.grades import is_corrected, is_late
+from cluster.teaching.scoring.published.file_names import is_submittable
 
 
 def parse_submission(read_json: Callable[[], bytes]) -> tuple[SubmittedFiles, bytes]:
@@ -98,7 +98,7 @@ def describe_exercise(
     selection = cohorts[0].selection if offering else Selection(record.id)
     # A stale student's course may not be registered yet, so the cohorts may lack some.
     overall = counts[0] if offering else _count(execute, selection, version)
-    count_listed = partial(exercises.count_students, execute, attrs.evolve(selection, without_dropped=True))
+    listed = attrs.evolve(selection, without_dropped=True)
     has_parts = any(each.version.manual for each in cohorts)
     return Exercise(
         id=record.id,
@@ -120,10 +120,10 @@ def describe_exercise(
         ),
         default_version=resolve_version(record, None).number,
         public_url=engine.settings.public_url.rstrip("/") or UNSET,
-        in_doubt=count_listed(attempts.IS_WITHHELD) or UNSET,
+        in_doubt=count_in_doubt(execute, listed) or UNSET,
         manual=version.manual or UNSET,
         needs_release=version.needs_release or UNSET,
-        unmarked=(has_parts and count_listed(attempts.IS_UNMARKED)) or UNSET,
+        unmarked=(has_parts and exercises.count_students(execute, listed, attempts.IS_UNMARKED)) or UNSET,
     )
 
 
@@ -239,6 +239,7 @@ def describe_student(
         doubts=tuple(doubts.values()) or UNSET,
         refused=sum(each.doubt == "correctable" for each in own) or UNSET,
         sealed=is_sealed or UNSET,
+        deferred=any(each.deferred and not is_corrected(each, own, standing.rules) for each in own) or UNSET,
     )
     if not (standing.version.manual and provisional and provisional.attempt):
         return described
@@ -253,6 +254,15 @@ def describe_student(
         provisional=provisional if provisional.unmarked else UNSET,
         marked_attempt=max(others) if others and provisional.unmarked else UNSET,
     )
+
+
+def add_finding(student: Student, finding: Finding) -> Student:
+    """Return a student with the state of their plain runs. A grade in doubt is left empty."""
+    student = msgspec.structs.replace(student, pending=student.pending + finding.pending)
+    if not finding.doubts:
+        return student
+    doubts = (*(student.doubts or ()), *finding.doubts)
+    return msgspec.structs.replace(student, points=None, grade=None, doubts=doubts)
 
 
 def _describe_delivery(

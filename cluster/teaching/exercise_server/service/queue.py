@@ -1,6 +1,7 @@
 """Grades the stored attempts that have no result yet, also those of gateways that have died.
 
-Regrades take the capacity that their tenant's new submissions leave.
+Regrades take the capacity that their tenant's new submissions leave. Plain runs take what is left then: they
+follow an attempt's result, so no student waits for one.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from twisted.internet.defer import Deferred
 from twisted.internet.task import deferLater
 from twisted.logger import Logger
 
+from cluster.api.doubts import Answer, Doubt
 from cluster.api.job_log import Correlation
 from cluster.backoff import compute_backoff
 from cluster.core.shared.private_text import PRIVATE
@@ -31,12 +33,14 @@ from cluster.gateway.store.lanes import Lane
 from cluster.gateway.store.store import JobStore
 from cluster.gateway.store.waits import Wait
 from cluster.gateway.store.work_queue import Batched
-from cluster.teaching.exercise_server.service.catalog import Catalog
+from cluster.teaching.exercise_server.service.catalog import Catalog, LoadedVersion
+from cluster.teaching.exercise_server.service.corrections import describe_claimed
 from cluster.teaching.exercise_server.service.recorder import EARLIER_RELEASE, Reason, record_students
 from cluster.teaching.exercise_server.service.runner import Graded, Purpose, Runner, WorkersBusy
 from cluster.teaching.exercise_server.service.students import Students
-from cluster.teaching.exercise_server.store import attempts, deletions, exercises, regrades
+from cluster.teaching.exercise_server.store import attempts, deletions, exercises, plain_runs, regrades
 from cluster.teaching.exercise_server.store.attempts import ClaimedAttempt, GradedAttempt
+from cluster.teaching.scoring.model import doubt_codes as codes
 
 POLL_S = 2.0
 HOLD_S = 12.0
@@ -65,6 +69,12 @@ REGRADES_PER_SLOT = 1
 _BACKOFFS_S = [compute_backoff(tries, first_s=RETRY_S) for tries in range(HOST_TRIES_MAX - 1)]
 _LONGEST_S = [max(wait_s, RETRY_AFTER_MAX_S) for wait_s in (HOLD_S, *_BACKOFFS_S)]
 ATTEMPT_WAITS = (Wait("attempts", "due", _LONGEST_S), Wait("regrades", "due", _LONGEST_S))
+
+_NO_PLAIN_RUN = Doubt(
+    "the cluster could not finish the plain run, so a restriction may have cost points",
+    (Answer("Repeat it with `exercises regrade --all`"), Answer("Set the student's points yourself")),
+    code=codes.ATTEMPT_NOT_GRADED,
+)
 
 
 @attrs.frozen
@@ -114,9 +124,7 @@ class AttemptQueue:
         self._regrades = BacklogWindow(
             lambda: REGRADES_PER_SLOT * requests.slots(), per_tenant=requests.has_quantum
         )
-        self._loop = ClaimLoop(
-            self._clock, self._claim, self._complete, lambda each: (each.id, each.is_regrade), POLL_S
-        )
+        self._loop = ClaimLoop(self._clock, self._claim, self._complete, _identify, POLL_S)
 
     def start(self) -> None:
         self._jobs.store.subscribe(Topic.GRADED, self._wake_waiters)
@@ -151,17 +159,22 @@ class AttemptQueue:
             attempt_room = regrade_room = _Room(0, Counter(), per_tenant=False)
         in_progress = [each for each in in_progress if each not in self._postponed]
         local = self._jobs.now()
-        held = [each.id for each in in_progress if not each.is_regrade]
-        regrading = [each.id for each in in_progress if each.is_regrade]
+        held = [each.id for each in in_progress if not (each.is_regrade or each.is_plain)]
+        later = (
+            (regrades.claim, [each.id for each in in_progress if each.is_regrade]),
+            (plain_runs.claim, [each.id for each in in_progress if each.is_plain]),
+        )
 
         def claim(store: JobStore) -> tuple[bytes, list[ClaimedAttempt]]:
             execute = store.engine.execute
             now = store.engine.now(local)
             until = now + HOLD_S
             claimed = attempts.claim(execute, attempt_room.limit, now, until, held, attempt_room.by_tenant)
-            idle = regrade_room.reduce(Counter(self._regrades.find_holder(each.tenant) for each in claimed))
-            claimed += regrades.claim(execute, idle.limit, now, until, regrading, idle.by_tenant)
-            return exercises.read_key(execute), claimed
+            for claim_more, own in later:
+                taken = Counter(self._regrades.find_holder(each.tenant) for each in claimed)
+                idle = regrade_room.reduce(taken)
+                claimed += claim_more(execute, idle.limit, now, until, own, idle.by_tenant)
+            return exercises.read_key(execute), describe_claimed(execute, claimed, now)
 
         def keep_key(found: tuple[bytes, list[ClaimedAttempt]]) -> Claim[ClaimedAttempt]:
             self._students.key, claimed = found
@@ -170,20 +183,29 @@ class AttemptQueue:
         return self._jobs.store.do_in(Lane.EXTENSION, claim).addCallback(keep_key)
 
     async def _complete(self, attempt: ClaimedAttempt) -> None:
-        window = self._regrades if attempt.is_regrade else self._attempts
+        can_wait = attempt.is_regrade or attempt.is_plain
+        window = self._regrades if can_wait else self._attempts
         place = window.take(attempt.tenant, len(attempt.files))
-        backlog = "regrades" if attempt.is_regrade else "attempts"
+        backlog = "regrades" if can_wait else "attempts"
         options = SubmitOptions(
             tenant=attempt.tenant,
             backlog=backlog if window.per_tenant else "",
-            student=f"@{attempt.exercise}/{attempt.student}",
+            # In the student's own turn, a plain run would delay their next program by its secret duration.
+            student=f"@{attempt.exercise}/{'plain' if attempt.is_plain else attempt.student}",
             patience_s=PATIENCE_S,
             on_long=partial(self._on_long, window, place),
             correlation=Correlation(attempt=f"{attempt.exercise}/{attempt.student}/{attempt.number}"),
             is_client_retry=attempt.tries > 0,
         )
         try:
-            await self._grade_and_store(attempt, options)
+            await (self._compare_and_store if attempt.is_plain else self._grade_and_store)(attempt, options)
+        except LeaderLost:
+            await self._postpone(attempt, 0.0, attempt.tries)
+        except WorkersBusy:
+            await deferLater(self._clock, BUSY_PAUSE_S)
+            await self._postpone(attempt, 0.0, attempt.tries)
+        except Unavailable as error:
+            await self._postpone(attempt, min(error.retry_after_s, RETRY_AFTER_MAX_S), attempt.tries)
         finally:
             window.release(place)
             self._postponed.discard(attempt)
@@ -193,18 +215,7 @@ class AttemptQueue:
             self.wake()
 
     async def _grade_and_store(self, attempt: ClaimedAttempt, options: SubmitOptions) -> None:
-        try:
-            graded = await self._jobs.leader.hold(Deferred.fromCoroutine(self._grade(attempt, options)))
-        except LeaderLost:
-            await self._postpone(attempt, 0.0, attempt.tries)
-            return
-        except WorkersBusy:
-            await deferLater(self._clock, BUSY_PAUSE_S)
-            await self._postpone(attempt, 0.0, attempt.tries)
-            return
-        except Unavailable as error:
-            await self._postpone(attempt, min(error.retry_after_s, RETRY_AFTER_MAX_S), attempt.tries)
-            return
+        graded = await self._jobs.leader.hold(Deferred.fromCoroutine(self._grade(attempt, options)))
         if graded.has_host_fault and attempt.tries + 1 < HOST_TRIES_MAX:
             await self._postpone(attempt, _BACKOFFS_S[attempt.tries], attempt.tries + 1)
             return
@@ -219,10 +230,31 @@ class AttemptQueue:
             )
 
         encoded = msgspec.msgpack.encode(graded.results)
-        result = GradedAttempt(attempt, graded.results.public, encoded, graded.is_free, graded.doubt)
+        result = GradedAttempt(
+            attempt, graded.results.public, encoded, graded.is_free, graded.doubt, graded.needs_plain_run
+        )
         await self._jobs.store.do_in(Lane.EXTENSION, Batched(self._store_results, (result, self._jobs.now())))
         if not attempt.is_regrade:
             self._wake_waiters([_name_attempt(attempt.student, attempt.number)])
+
+    async def _compare_and_store(self, attempt: ClaimedAttempt, options: SubmitOptions) -> None:
+        """Make a plain run. Its end changes no recorded grade, and wakes no student's request."""
+        loaded = await self._load(attempt)
+        files = attempts.decode_files(attempt.files)
+        for tries in range(TRIES_MAX):
+            if tries:
+                await deferLater(self._clock, _BACKOFFS_S[tries - 1])
+            run = Deferred.fromCoroutine(self._runner.compare(loaded, files, options, attempt.author))
+            if (found := await self._jobs.leader.hold(run)) is not None:
+                break
+        doubts = (_NO_PLAIN_RUN,) if found is None else found
+
+        def write(store: JobStore) -> None:
+            if not plain_runs.finish(store.engine.execute, attempt, doubts):  # the student may be erased
+                in_use = self._jobs.requests.uploads_in_use
+                deletions.delete_uploads(store.engine, attempt.tenant, [attempt.files], in_use)
+
+        await self._jobs.store.do_in(Lane.EXTENSION, write)
 
     def _wake_waiters(self, names: Sequence[str]) -> None:
         for name in names:
@@ -234,11 +266,14 @@ class AttemptQueue:
         _finish(store.engine, results, max(times), self._jobs.requests.uploads_in_use)
         return [None] * len(batch)
 
-    async def _grade(self, attempt: ClaimedAttempt, options: SubmitOptions) -> Graded:
+    async def _load(self, attempt: ClaimedAttempt) -> LoadedVersion:
         try:
-            loaded = await self._catalog.get(attempt.exercise, attempt.version)
+            return await self._catalog.get(attempt.exercise, attempt.stand_in or attempt.version)
         except ConfigError as error:  # a gateway of a newer release may know the version
             raise Unavailable(str(error), RETRY_S) from error
+
+    async def _grade(self, attempt: ClaimedAttempt, options: SubmitOptions) -> Graded:
+        loaded = await self._load(attempt)
         stored: list[str] = []
 
         def note_timeout(location: str) -> None:
@@ -250,7 +285,9 @@ class AttemptQueue:
 
         purpose = Purpose.REGRADE if attempt.is_regrade else Purpose.ATTEMPT
         files = attempts.decode_files(attempt.files)
-        return await self._runner.grade(loaded, files, options, purpose, note_timeout)
+        return await self._runner.grade(
+            loaded, files, options, purpose, note_timeout, author=attempt.author, may_defer=attempt.may_defer
+        )
 
     async def _store_timeout(self, attempt: ClaimedAttempt, location: str) -> None:
         names = [_name_attempt(attempt.student, attempt.number)]
@@ -266,11 +303,15 @@ class AttemptQueue:
     def _postpone(self, attempt: ClaimedAttempt, delay_s: float, tries: int) -> Deferred[None]:
         now = self._jobs.now()
         self._postponed.add(attempt)
-        postpone = regrades.postpone if attempt.is_regrade else attempts.postpone
+        postpone = (plain_runs if attempt.is_plain else regrades if attempt.is_regrade else attempts).postpone
         return self._jobs.store.do_in(
             Lane.EXTENSION,
             lambda store: postpone(store.engine.execute, attempt, store.engine.now(now) + delay_s, tries),
         )
+
+
+def _identify(attempt: ClaimedAttempt) -> tuple[int, bool, bool]:
+    return attempt.id, attempt.is_regrade, attempt.is_plain
 
 
 def _name_attempt(student: int, number: int) -> str:

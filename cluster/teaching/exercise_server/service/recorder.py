@@ -7,7 +7,7 @@ leave their students marked as stale for `record_stale`.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime
 
 import attrs
@@ -15,6 +15,7 @@ import attrs
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.api.exercises import AttemptResult, Cause, GradeChange, StudentGrade
 from cluster.teaching.exercise_server.service import regrading
+from cluster.teaching.exercise_server.service.corrections import resume_deferred
 from cluster.teaching.exercise_server.service.standings import Standing, read_standings
 from cluster.teaching.exercise_server.store import attempts, courses, exercises, lti, regrades, standings
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord, Selection
@@ -92,6 +93,7 @@ class _Recording:
         without_course = [standing.student for standing in found if not standing.course]
         for key in {student.course_key for student in without_course if student.platform}:
             courses.register(execute, self._exercise, *key)
+        current = []
         for standing in found:
             student = standing.student.id
             if applied := self._apply_regrade(standing, regraded.get(student, {})):
@@ -101,8 +103,9 @@ class _Recording:
                 self._record(applied, earlier, regrade.attribute(standing.student.requester))
             else:
                 self._record(standing, recorded[student], get_reason(student))
+            current.append(applied or standing)
         standings.set_stale(execute, selection, is_stale=False)
-        self._write()
+        self._write(current)
 
     def _apply_regrade(self, standing: Standing, results: Mapping[int, NewResult]) -> Standing | None:
         """Return the student with the new results; None if they are not due, or can't be applied."""
@@ -163,7 +166,7 @@ class _Recording:
         if student.platform and points_max != 0:  # platforms refuse a maximum of 0
             self._on_platforms.append(standing)
 
-    def _write(self) -> None:
+    def _write(self, current: Sequence[Standing]) -> None:
         """Outcomes are read from the applied results."""
         execute = self._execute
         regrades.apply(execute, self._exercise.id, self._replacements)
@@ -174,10 +177,11 @@ class _Recording:
             outcomes[student] = _list_outcomes(results.public)
         standings.set_outcomes(execute, self._exercise.id, outcomes)
         standings.record(execute, self._grades)
-        releases = {each.student.id: each.seal.grade for each in self._on_platforms}
-        standings.set_stale_later(
-            execute, {at: each for at, each in releases.items() if self._now < each < math.inf}
-        )
+        later = resume_deferred(execute, current, self._now)
+        for standing in self._on_platforms:
+            if self._now < standing.seal.grade < later.get(standing.student.id, math.inf):
+                later[standing.student.id] = standing.seal.grade
+        standings.set_stale_later(execute, later)
         for standing in self._on_platforms:
             points, points_max = _get_points(standing.grade if standing.seal.grade <= self._now else None)
             time = find_submission_time(standing.rivals, standing.rules)

@@ -62,6 +62,7 @@ def replace_results(
                 kept=earlier if is_kept else None,
                 returned=attempt.returned or give_back,
                 doubt=new.doubt and (attempt.doubt or new.doubt),
+                deferred=new.doubt == "correctable" or msgspec.UNSET,
             )
         )
     return replaced

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from enum import Enum, auto
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 import attrs
 import msgspec
@@ -33,19 +33,25 @@ from cluster.gateway.store.store import JobStore
 from cluster.teaching.api.exercises import AttemptResult, DoubtState, SubmittedFiles
 from cluster.teaching.exercise_server.service.catalog import LoadedVersion
 from cluster.teaching.exercise_server.store.attempts import StoredResults
+from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
-from cluster.teaching.scoring.published.grader import GradingProgram, Run
+from cluster.teaching.scoring.published.deferral import Deferral
+from cluster.teaching.scoring.published.grader import Compared, GradingProgram, Run
 from cluster.teaching.scoring.published.results import (
     HOST_FAILED,
     IN_DOUBT,
     NOT_GRADED,
+    describe_deferral,
     describe_doubt,
     describe_grade,
     describe_stages,
 )
+from cluster.teaching.scoring.tasks.job_queue import Steps
 from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
+
+T = TypeVar("T")
 
 PROGRAMS_MAX = 8
 """Programs of one submission that run at once. A package may need one for each of its tests."""
@@ -57,7 +63,7 @@ OnTimeout = Callable[[str], None]
 
 
 class Purpose(Enum):
-    """The occasion of a grading. Nobody can correct code in a regrade, and no teacher sees practice.
+    """The occasion of a grading. No teacher sees practice, so it gets no plain run.
 
     `VISIBLE_PRACTICE` runs no hidden test, so only the first of its results' stages may be shown.
     """
@@ -73,9 +79,10 @@ class Graded:
     """A result. `trouble` tells the teacher why it has no points; `is_final` if a retry can't help.
 
     Attributes:
-        is_free: it has no program, it is correctable, or the workers' hosts failed. A program can provoke
+        is_free: it has no program, it is deferred, or the workers' hosts failed. A program can provoke
             any other failure.
         has_host_fault: the hosts failed, as by starving it.
+        needs_plain_run: a restriction may have cost it points.
     """
 
     results: StoredResults
@@ -84,6 +91,7 @@ class Graded:
     is_free: bool
     has_host_fault: bool = False
     doubt: DoubtState | msgspec.UnsetType = msgspec.UNSET
+    needs_plain_run: bool = False
 
 
 class WorkersBusy(Unavailable):
@@ -111,15 +119,35 @@ class Runner:
         options: SubmitOptions,
         purpose: Purpose,
         on_timeout: OnTimeout = lambda _location: None,
+        *,
+        author: str = "",
+        may_defer: bool = False,
     ) -> Graded:
-        """Return the result of a submission, whose programs run with these options.
+        """Return the result of a submission, whose programs run with these options; see `Grader.grade`.
 
         Raises:
             Unavailable: the cluster does not take programs now.
         """
-        options = attrs.evolve(options, read_cache=False, write_cache=False)
+        files, weight = _unpack(loaded, submitted)
+        is_visible_only = purpose is Purpose.VISIBLE_PRACTICE
+
+        def grade() -> Steps:
+            grader = loaded.grader.visible_only if is_visible_only else loaded.grader
+            yield from grader.grade(files, author, may_defer=may_defer)
+
+        def describe(end: Grade | Deferral) -> Graded:
+            if isinstance(end, Deferral):
+                results = _validate(StoredResults(describe_deferral(end)))
+                return Graded(
+                    results, "", is_final=True, is_free=True, doubt="correctable", needs_plain_run=True
+                )
+            graded = _describe(end, purpose, is_sealed=is_visible_only or bool(loaded.summary.seal))
+            return attrs.evolve(
+                graded, needs_plain_run=end.points is not None and loaded.grader.needs_plain_run(end)
+            )
+
         try:
-            graded = await self._take_steps(loaded, submitted, options, purpose, on_timeout)
+            graded = await self._take_steps(grade(), describe, weight, options, on_timeout)
         except (Unavailable, CancelledError):
             raise
         except _HostFailed:
@@ -133,31 +161,44 @@ class Runner:
             return _doubt_failure(graded)
         return graded
 
+    async def compare(
+        self, loaded: LoadedVersion, submitted: SubmittedFiles, options: SubmitOptions, author: str
+    ) -> tuple[Doubt, ...] | None:
+        """Make the plain run of an attempt, and return its doubts; None if the cluster has not finished it.
+
+        Raises:
+            Unavailable: the cluster does not take programs now.
+        """
+        files, weight = _unpack(loaded, submitted)
+
+        try:
+            steps = loaded.grader.compare(files, author)
+            return await self._take_steps(steps, _list_doubts, weight, options, lambda _location: None)
+        except (Unavailable, CancelledError):
+            raise
+        except Exception as error:  # its text may quote a secret
+            self._log.error("a plain run failed with {kind}", kind=type(error).__name__)
+            return None
+
     async def _take_steps(
         self,
-        loaded: LoadedVersion,
-        submitted: SubmittedFiles,
+        steps: Steps,
+        describe: Callable[[Any], T],
+        weight: int,
         options: SubmitOptions,
-        purpose: Purpose,
         on_timeout: OnTimeout,
-    ) -> Graded:
+    ) -> T:
+        """Perform all steps, and return what `describe` makes of the last one."""
+        options = attrs.evolve(options, read_cache=False, write_cache=False)
         tenant = options.tenant
-        files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
-        weight = loaded.weight + sum(map(len, files.values()))
-        is_visible_only = purpose is Purpose.VISIBLE_PRACTICE
-        grader = loaded.grader
-        if is_visible_only:
-            grader = await self._offload(weight, tenant, lambda: loaded.grader.visible_only)
-        steps = grader.grade(files, is_correctable=purpose is not Purpose.REGRADE)
         loop: StepLoop[Any, None] = StepLoop(steps)
 
-        def advance() -> Run | Graded:
+        def advance() -> Run | T:
             """Perform the steps that only compute, up to the next programs or the end."""
             while isinstance(step := next(loop), Work):
                 with loop.catch_error():
                     loop.result = step.call()
-            is_sealed = is_visible_only or bool(loaded.summary.seal)
-            return _describe(step, purpose, is_sealed=is_sealed) if isinstance(step, Grade) else step
+            return step if isinstance(step, Run) else describe(step)
 
         step = await self._offload(weight, tenant, advance)
         while isinstance(step, Run):
@@ -174,7 +215,13 @@ class Runner:
         return step
 
     async def prepare(
-        self, tenant: str, weight: int, request: schemas.RunRequest, uploads: Mapping[str, bytes]
+        self,
+        tenant: str,
+        weight: int,
+        request: schemas.RunRequest,
+        uploads: Mapping[str, bytes],
+        *,
+        prefers_run: bool = False,
     ) -> Program:
         """Return the program of a request that this gateway has built, and store the uploads that it names.
 
@@ -186,7 +233,9 @@ class Runner:
         def parse() -> Program:
             # Only decoding validates it, and its values come from a tenant's version.
             asked = decode_json(encode_request(request), schemas.RunRequest)
-            return program_of(asked, known.limits, known.limits_max, known.settings.source_bytes)
+            program = program_of(asked, known.limits, known.limits_max, known.settings.source_bytes)
+            options = msgspec.structs.replace(program.options, prefers_run=prefers_run)
+            return msgspec.structs.replace(program, options=options)
 
         program = await self._offload(weight, tenant, parse)
         if program.uploads:  # they expire, and the exercise does not
@@ -214,7 +263,9 @@ class Runner:
                 on_timeout(location)
 
         try:
-            program = await self.prepare(tenant, weight, asked.request, asked.uploads)
+            program = await self.prepare(
+                tenant, weight, asked.request, asked.uploads, prefers_run=asked.prefers_run
+            )
         except HttpProblem as problem:
             return JobFailure(problem.detail, problem.status), 0
         known = self._context
@@ -242,6 +293,12 @@ class Runner:
         return await self._offload(size, tenant, convert), size
 
 
+def _unpack(loaded: LoadedVersion, submitted: SubmittedFiles) -> tuple[dict[str, bytes], int]:
+    """Return the files of a submission, and the weight of grading them."""
+    files = {**{name: text.encode() for name, text in submitted.files.items()}, **submitted.files_base64}
+    return files, loaded.weight + sum(map(len, files.values()))
+
+
 def _restore_uploads(
     tenant: str, hashes: set[str], uploads: Mapping[str, bytes], now: float, store: JobStore
 ) -> None:
@@ -255,11 +312,29 @@ def _describe_failure(message: str) -> StoredResults:
 
 def _doubt_failure(graded: Graded) -> Graded:
     """Leave an attempt without points to the teacher: its student isn't told, and so won't repeat it."""
-    doubt = Doubt(f"an attempt with sealed tests has no points: {graded.trouble}", (Answer("Regrade it"),))
+    cause = f"an attempt with sealed tests has no points: {graded.trouble}"
+    doubt = Doubt(cause, (Answer("Regrade it"),), code=codes.ATTEMPT_NOT_GRADED)
     public = _describe_failure(IN_DOUBT).public
     public = msgspec.structs.replace(public, points_max=graded.results.public.points_max)
     results = StoredResults(public, None, (doubt,), graded.results.stages)
     return attrs.evolve(graded, results=results, doubt="open")
+
+
+def _omit_students(doubts: Iterable[Doubt]) -> tuple[Doubt, ...]:
+    return tuple(msgspec.structs.replace(each, students=()) for each in doubts)
+
+
+def _list_doubts(compared: Compared) -> tuple[Doubt, ...] | None:
+    encoded = msgspec.msgpack.encode(_omit_students(compared.doubts))  # see `_validate`
+    return msgspec.msgpack.decode(encoded, type=tuple[Doubt, ...]) if compared.is_complete else None
+
+
+def _validate(results: StoredResults) -> StoredResults:
+    """A tenant's version may have values of any type, and the store must not get them."""
+    results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
+    if not math.isfinite((results.public.points or 0.0) + results.public.points_max):
+        raise ValueError("the points are no numbers")
+    return results
 
 
 def _describe(grade: Grade, purpose: Purpose, *, is_sealed: bool) -> Graded:
@@ -269,14 +344,9 @@ def _describe(grade: Grade, purpose: Purpose, *, is_sealed: bool) -> Graded:
         public = describe_grade(grade, reveal=False)
         revealed = describe_grade(grade, reveal=True)
     is_lost = not grade.inconclusive.isdisjoint(LOST)
-    doubts = tuple(msgspec.structs.replace(each, students=()) for each in grade.doubts)
-    results = StoredResults.pack(public, revealed, doubts, describe_stages(grade) if is_sealed else ())
-    # A tenant's version may have values of any type, and the store must not get them.
-    results = msgspec.msgpack.decode(msgspec.msgpack.encode(results), type=StoredResults)
-    if not math.isfinite((results.public.points or 0.0) + results.public.points_max):
-        raise ValueError("the points are no numbers")
-    if doubts:
-        is_free = bool(grade.unverified)  # see `Grader.grade`
-        return Graded(results, "", is_final=True, is_free=is_free, doubt="correctable" if is_free else "open")
+    stages = describe_stages(grade) if is_sealed else ()
+    results = _validate(StoredResults.pack(public, revealed, _omit_students(grade.doubts), stages))
+    if grade.doubts:
+        return Graded(results, "", is_final=True, is_free=False, doubt="open")
     has_points = grade.points is not None
     return Graded(results, grade.trouble, has_points or not is_lost, grade.is_unreadable and not has_points)

@@ -10,6 +10,7 @@ import attrs
 from cluster.formatting import abbreviate, pluralize
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.adoption import count_adoptable
+from cluster.teaching.exercise_server.service.plain_runs import count_in_doubt
 from cluster.teaching.exercise_server.service.rules import adjust_rules, extends_deadline
 from cluster.teaching.exercise_server.service.standings import Cohort, find_seal
 from cluster.teaching.exercise_server.store import attempts, courses, drafts, exercises, outdated, regrades
@@ -43,8 +44,11 @@ def _check_cohort(execute: Execute, cohort: Cohort, now: float) -> Iterator[str]
         yield f"exports may lack the grades of {_name(found)}: regrade first, or keep the old points"
     elif count := sum(map(len, by_student.values())):
         yield f"archiving keeps the points that older tests gave to {pluralize(count, 'attempt')}"
-    if withheld := exercises.count_students(execute, selection, attempts.IS_WITHHELD):
+    if withheld := count_in_doubt(execute, selection):
         yield f"archiving leaves {pluralize(withheld, 'student')} in doubt without a grade"
+    own = attempts.list_by_student(execute, selection)
+    if found := [each for each in students if each.id in own and own[each.id][-1].deferred]:
+        yield f"a restriction has stopped the last attempt of {_name(found)}: close the exercise to grade it"
     if unmarked := exercises.count_students(execute, selection, attempts.IS_UNMARKED):
         yield f"archiving leaves {pluralize(unmarked, 'student')} unmarked without a grade"
     if find_seal(cohort, cohort.rules).grade == math.inf:

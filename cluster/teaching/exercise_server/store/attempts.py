@@ -28,6 +28,7 @@ from cluster.teaching.api.exercises import (
 )
 from cluster.teaching.exercise_server.store import exercises
 from cluster.teaching.exercise_server.store.exercises import OVERHEAD, Selection, StudentRecord
+from cluster.teaching.exercise_server.store.schema import PLAIN_DONE, PLAIN_DUE
 from cluster.teaching.scoring.published.results import Stage
 
 ACCEPTED_PREFIX = "\tdraft "
@@ -71,9 +72,9 @@ SELECT id, tenant FROM (
 class StoredResults(msgspec.Struct, frozen=True, omit_defaults=True):
     """An attempt's result; `revealed` has the details of hidden tests, if they make a difference.
 
-    Only teachers see `doubts`, which may quote hidden tests. If tests are sealed, students get one of
-    `stages` in place of the other two; None there repeats the stage before. The stages from the release on
-    are left out where `select` gives the same.
+    Only teachers see `doubts`, which may quote hidden tests. An attempt with points has them from its plain
+    run. If tests are sealed, students get one of `stages` in place of the other two; None there repeats the
+    stage before. The stages from the release on are left out where `select` gives the same.
     """
 
     public: AttemptResult
@@ -116,6 +117,10 @@ class ClaimedAttempt:
     Attributes:
         tries: how often the cluster has failed to finish it.
         created: identifies it together with `id`, which SQLite gives out again after a deletion.
+        is_plain: it has its result, and gets its plain run.
+        stand_in: the version for the plain run, if `version` was deleted; otherwise 0.
+        author: the student's id, by which the teacher's answers name the student.
+        may_defer: see `service.corrections`.
     """
 
     id: int
@@ -128,6 +133,10 @@ class ClaimedAttempt:
     created: float
     files: bytes
     is_regrade: bool = False
+    is_plain: bool = False
+    stand_in: int = 0
+    author: str = ""
+    may_defer: bool = False
 
 
 class NewAttempt(NamedTuple):
@@ -171,6 +180,7 @@ class GradedAttempt(NamedTuple):
     encoded: bytes
     is_free: bool = False
     doubt: DoubtState | msgspec.UnsetType = msgspec.UNSET
+    needs_plain_run: bool = False
 
     @property
     def points_max(self) -> float | None:
@@ -179,7 +189,8 @@ class GradedAttempt(NamedTuple):
     @property
     def columns(self) -> tuple[int, float | None, float | None, int]:
         """The attempt's id, and its new `points`, `points_max` and `tries`."""
-        return self.attempt.id, self.result.points, self.points_max, DOUBT_MARKS[self.doubt]
+        mark = PLAIN_DUE if self.needs_plain_run else DOUBT_MARKS[self.doubt]
+        return self.attempt.id, self.result.points, self.points_max, mark
 
 
 def encode_files(files: SubmittedFiles) -> bytes:
@@ -248,10 +259,11 @@ def measure_own(execute: Execute, students: list[int], sealed: Sequence[int] = (
     """Return the bytes of each student's submissions and their results.
 
     The results of the `sealed` students have a flat size, as a refusal would tell them the real one.
+    So have the results of attempts with a plain run, to which that run may add a doubt.
     """
     query = (
-        "SELECT student, sum(length(files)"
-        " + CASE WHEN student IN ? THEN ? ELSE coalesce(length(results), 0) END)"
+        "SELECT student, sum(length(files)"  # noqa: S608 (constants)
+        f" + CASE WHEN student IN ? OR tries >= {PLAIN_DONE} THEN ? ELSE coalesce(length(results), 0) END)"
         " FROM attempts JOIN submissions ON attempt = id WHERE student IN ? GROUP BY student"
     )
     return {student: int(size) for student, size in execute(query, (list(sealed), _SEALED_BYTES, students))}
@@ -366,6 +378,11 @@ def claim(
     if not ids:
         return []
     execute("UPDATE attempts SET due = ? WHERE id IN ?", (until, ids))
+    return read_claimed(execute, ids)
+
+
+def read_claimed(execute: Execute, ids: list[int]) -> list[ClaimedAttempt]:
+    """Return attempts with their files, in the order of their ids."""
     rows = execute(
         "SELECT attempts.id, exercise, tenant, student, number, attempts.version, tries, created, files"
         " FROM attempts JOIN students ON students.id = student JOIN exercises ON exercises.id = exercise"
@@ -381,6 +398,15 @@ def postpone(execute: Execute, attempt: ClaimedAttempt, due: float, tries: int) 
     execute(
         "UPDATE attempts SET due = ?, tries = ? WHERE id = ? AND due IS NOT NULL", (due, tries, attempt.id)
     )
+
+
+def requeue(execute: Execute, student: StudentRecord, number: int, version: int) -> None:
+    """Delete the result of an attempt without points, and have this version grade it."""
+    query = f"SELECT id, length(results) FROM {_SUBMISSION}"  # noqa: S608 (constants)
+    attempt, size = execute(query, (student.id, number)).fetchone()
+    execute("UPDATE attempts SET due = 0, tries = 0, version = ? WHERE id = ?", (version, attempt))
+    execute("UPDATE submissions SET results = NULL WHERE attempt = ?", (attempt,))
+    exercises.charge(execute, student.exercise, -size)
 
 
 def record_timeout(execute: Execute, attempt: ClaimedAttempt, location: str) -> None:
@@ -437,8 +463,15 @@ def measure_backlog(execute: Execute, now: float) -> tuple[int, float]:
 
 def read_doubt(points: float | None, tries: int) -> DoubtState | msgspec.UnsetType:
     """Return the state that `DOUBT_MARKS` gives. A regrade by release 0.10.0 has left the mark."""
+    if is_deferred(points, tries):
+        return "correctable"
     marked = (state for state, mark in DOUBT_MARKS.items() if mark == tries and points is None)
     return next(marked, msgspec.UNSET)
+
+
+def is_deferred(points: float | None, tries: int) -> bool:
+    """Whether a result is that of a deferred attempt: only those have a plain run and no points."""
+    return points is None and tries >= PLAIN_DONE
 
 
 def _summarize(row: Sequence[Any]) -> AttemptSummary:
@@ -448,5 +481,7 @@ def _summarize(row: Sequence[Any]) -> AttemptSummary:
     if due is not None:
         return summary("pending")
     status: Literal["graded", "ungraded"] = "ungraded" if points is None else "graded"
-    doubt = read_doubt(points, tries)
-    return summary(status, points, points_max, kept=kept, returned=bool(is_returned), doubt=doubt)
+    doubt, deferred = read_doubt(points, tries), is_deferred(points, tries) or msgspec.UNSET
+    return summary(
+        status, points, points_max, kept=kept, returned=bool(is_returned), doubt=doubt, deferred=deferred
+    )

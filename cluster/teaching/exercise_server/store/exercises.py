@@ -17,6 +17,7 @@ from cluster.gateway.store.engine import Engine, Execute
 from cluster.gateway.store.statements import Rows
 from cluster.teaching.api.exercises import ID_DIGITS, STUDENTS_MAX, Adjustments, Marks, Rules
 from cluster.teaching.exercise_server.store.quota import has_room
+from cluster.teaching.exercise_server.store.schema import PLAIN_DUE
 
 OVERHEAD = 1024
 """Bytes that each row counts besides its own, so that their number is bounded too."""
@@ -266,12 +267,13 @@ def list_all(execute: Execute, tenant: str) -> list[ExerciseRecord]:
 def add_version(engine: Engine, record: ExerciseRecord, content: bytes) -> bool:
     """Store the next version of an exercise, or its first; return False if it exceeds the quota.
 
-    An earlier version is deleted unless it is pinned, or a pending attempt needs it.
+    An earlier version is deleted unless it is pinned, or a pending attempt or plain run needs it.
     """
     execute = engine.execute
     unused = (
-        "exercise = ? AND NOT EXISTS (SELECT 1 FROM attempts JOIN students ON students.id = student"
-        " WHERE due IS NOT NULL AND students.exercise = versions.exercise AND version = versions.number)"
+        "exercise = ? AND NOT EXISTS (SELECT 1 FROM attempts JOIN students ON students.id = student"  # noqa: S608 (constants)
+        f" WHERE (due IS NOT NULL OR tries >= {PLAIN_DUE})"
+        " AND students.exercise = versions.exercise AND version = versions.number)"
         " AND NOT EXISTS (SELECT 1 FROM exercises WHERE id = versions.exercise AND pinned_version = number)"
         " AND NOT EXISTS (SELECT 1 FROM offerings WHERE offerings.exercise = versions.exercise"
         " AND pinned_version = number)"

@@ -27,6 +27,7 @@ from cluster.teaching.exercise_server.store.attempts import (
 from cluster.teaching.exercise_server.store.exercises import Selection
 from cluster.teaching.exercise_server.store.outdated import HELD
 from cluster.teaching.exercise_server.store.quota import has_room
+from cluster.teaching.exercise_server.store.schema import PLAIN_DUE
 
 LOOKAHEAD = 500
 """Further rows that a claim reads, to pass tenants without room. Reading all would take quadratic time."""
@@ -161,8 +162,10 @@ def apply(execute: Execute, exercise: str, replacements: Sequence[Replacement]) 
         for student, attempt, higher_share in replacements
     ]
     execute(
-        "UPDATE attempts SET version = given.version, points = given.points, points_max = given.points_max,"
-        " kept = given.kept, is_returned = given.is_returned, tries = given.mark, higher_share ="
+        "UPDATE attempts SET version = given.version, points = given.points, points_max = given.points_max,"  # noqa: S608 (constants)
+        " kept = given.kept, is_returned = given.is_returned, tries = coalesce((SELECT regrades.tries"
+        f" FROM regrades WHERE attempt = attempts.id AND regrades.tries = {PLAIN_DUE}), given.mark),"
+        " higher_share ="
         " coalesce(given.share, CASE WHEN attempts.version = given.version THEN higher_share END)"
         " FROM given WHERE attempts.student = given.student AND attempts.number = given.number",
         Rows(

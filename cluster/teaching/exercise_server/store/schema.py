@@ -8,6 +8,13 @@ RESTORED = "restored"
 """This nonce tells the sender of grades that the learning platforms may have newer ones. With a column of its
 own, the last release would restore no backup."""
 
+PLAIN_DONE = 100
+PLAIN_DOUBT = 101
+PLAIN_DUE = 1000
+"""The state of an attempt's plain run, in the column `tries` once the attempt has a result. From `PLAIN_DUE`
+on, the value is the Unix time at which a gateway may claim the run. The last release ignores these values;
+with a column or a table of their own, it would restore no backup."""
+
 _KEY = Table("data BLOB NOT NULL", is_generated=True, is_single_row=True)
 
 TABLES = {
@@ -43,7 +50,10 @@ TABLES = {
         is_returned INTEGER NOT NULL DEFAULT 0, valid_version INTEGER NOT NULL DEFAULT 0, higher_share REAL,
         timeout_location TEXT""",
         "UNIQUE (student, number), UNIQUE (student, key)",
-        {"attempts_by_due": "(due) WHERE due IS NOT NULL"},
+        {
+            "attempts_by_due": "(due) WHERE due IS NOT NULL",
+            "plain_runs_by_due": f"(tries) WHERE tries >= {PLAIN_DUE}",
+        },
     ),
     "submissions": Table(
         "attempt INTEGER PRIMARY KEY REFERENCES attempts ON DELETE CASCADE, files BLOB NOT NULL, results BLOB"
@@ -127,7 +137,7 @@ TABLES = {
 * `attempts`: `due` is when a gateway may claim it, or null once it has a result. `valid_version` is a later
   version for which its result stands, or `outdated.HELD`. `higher_share` is its share of the points before
   a regrade that lowered it, and did not keep it. For `timeout_location` see `AttemptTimeout`. With a
-  result, `tries` has one of `attempts.DOUBT_MARKS`.
+  result, `tries` has one of `attempts.DOUBT_MARKS`, or the state of the plain run; see `PLAIN_DUE`.
 * `grades`: scores for learning platforms. `since` and `due` are null once the platform has the score.
 * `courses`: `platform` and `context` are those of its rows in `students`. `size` is the bytes of its own row
   and its `members`, which are its class list.

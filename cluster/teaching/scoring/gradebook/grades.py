@@ -57,7 +57,8 @@ def scale_attempt(attempt: AttemptSummary, maximum: float) -> AttemptSummary:
 
 def list_in_doubt(attempts: Sequence[AttemptSummary], rules: Rules) -> list[AttemptSummary]:
     """Return the attempts in doubt that would give another grade if they earned every point, or none."""
-    doubtful = [each for each in attempts if each.doubt and not is_corrected(each, attempts, rules)]
+    undecided = (each for each in attempts if each.doubt and not each.deferred)
+    doubtful = [each for each in undecided if not is_corrected(each, attempts, rules)]
     if not doubtful or (counted := _select_counted(attempts, rules)) is None:
         return doubtful
     if rules.counts == "last":
@@ -79,7 +80,7 @@ def list_decisive(attempts: Sequence[AttemptSummary], rules: Rules, numbers: Col
 
 
 def is_corrected(attempt: AttemptSummary, attempts: Sequence[AttemptSummary], rules: Rules) -> bool:
-    """Whether a later submission replaces one with a forbidden use. Late work replaces no punctual work.
+    """Whether a later submission replaces a correctable one. Late work replaces no punctual work.
 
     Such a submission has used no attempt, so it must never earn points beside its correction.
     """

@@ -29,4 +29,6 @@ def digest_tests(version: Version) -> str:
 def _strip(rubric: Rubric) -> Rubric:
     """Parts that a person marks affect the tests only through `out_of`, and so through `points_max`."""
     assignment = rubric.assignment.with_settings(title="", name="", manual={}, sealed=False, keep_files=False)
+    if rubric.environment and not assignment.cases:  # unit tests have no entry point
+        rubric = attrs.evolve(rubric, environment=attrs.evolve(rubric.environment, prefers_run=True))
     return attrs.evolve(rubric, assignment=attrs.evolve(assignment, title=""), may_omit_visible_job=False)

@@ -2,49 +2,39 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from functools import cached_property, partial
 from http import HTTPStatus
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import attrs
-from msgspec import UNSET
 from msgspec.structs import replace
 
+from cluster.api.doubts import Doubt
 from cluster.api.schemas import RunRequest
 from cluster.api.steps import Work
 from cluster.teaching.scoring.contest.grader import ContestGrader
 from cluster.teaching.scoring.contest.tasks import Tasks
-from cluster.teaching.scoring.files.contents import is_valid_path
-from cluster.teaching.scoring.files.trees import is_archive, is_other_archive
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import LOST
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
+from cluster.teaching.scoring.plain_run.questions import doubt_difference
 from cluster.teaching.scoring.points.gate import withhold
-from cluster.teaching.scoring.points.grades import ungraded
+from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
-from cluster.teaching.scoring.points.violations import doubt_forbidden
-from cluster.teaching.scoring.published.forbidden_uses import UseFinder
+from cluster.teaching.scoring.published.deferral import find_deferral
 from cluster.teaching.scoring.published.version import Version
-from cluster.teaching.scoring.published.visible_only import seal_rubric, skip_hidden
+from cluster.teaching.scoring.published.visible_only import VisibleResults, seal_rubric, skip_hidden
 from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
-from cluster.teaching.scoring.tasks.rounds import Rounds
+from cluster.teaching.scoring.tasks.rounds import Unfinished
 from cluster.teaching.scoring.tasks.task import NAME_MAX, Task, TaskKind
 from cluster.teaching.scoring.tasks.task_results import store_result
 from cluster.wire.jobs import TimedOutTest
-
-T = TypeVar("T")
-
-
-def is_submittable(name: str) -> bool:
-    """Whether a submission may have a file of this name. A gateway unpacks no archives for students."""
-    is_relative = {"", ".", ".."}.isdisjoint(name.split("/"))
-    return is_relative and is_valid_path(name) and not is_archive(name) and not is_other_archive(name)
 
 
 class GradingProgram(NamedTuple):
@@ -53,11 +43,13 @@ class GradingProgram(NamedTuple):
     Attributes:
         uploads: the contents that the request names by their hashes.
         disclose: returns what the student may learn of a timeout at once; see `disclose_timeout`.
+        prefers_run: as in `Environment`. No field of a request says this.
     """
 
     request: RunRequest
     uploads: Mapping[str, bytes]
     disclose: Callable[[TimedOutTest], str | None]
+    prefers_run: bool = False
 
 
 @attrs.frozen
@@ -67,14 +59,27 @@ class Run:
     programs: Sequence[GradingProgram]
 
 
+@attrs.frozen
+class Compared:
+    """The last step of a plain run: the doubts for the teacher. Without `is_complete`, a job was lost."""
+
+    doubts: tuple[Doubt, ...] = ()
+    is_complete: bool = True
+
+
 class DirectQueue(JobQueue):
     """Yields `Run` in place of requests to a gateway. An exercise's attempts and a reader's checks use it."""
 
     def __init__(
-        self, kept: Kept, disclose: Callable[[Task, TimedOutTest], str | None] = lambda _task, _timeout: None
+        self,
+        kept: Kept,
+        disclose: Callable[[Task, TimedOutTest], str | None] = lambda _task, _timeout: None,
+        *,
+        prefers_run: bool = False,
     ) -> None:
         super().__init__("", kept)
         self._disclose = disclose
+        self._prefers_run = prefers_run
 
     def drain(self, remaining: int = 0) -> Steps:
         """Run all waiting programs, and those that follow from their results."""
@@ -83,7 +88,10 @@ class DirectQueue(JobQueue):
             guessed = (yield Work(self._take_guesses)) if self._guesses else []
             tasks = ((each.task, each.task.build_request(each.wanted)) for each in (*programs, *guessed))
             step: Any = Run(
-                [GradingProgram(each, task.uploads, partial(self._disclose, task)) for task, each in tasks]
+                [
+                    GradingProgram(each, task.uploads, partial(self._disclose, task), self._prefers_run)
+                    for task, each in tasks
+                ]
             )
             results: Sequence[ProgramOutcome | JobFailure] = yield step
             for program, result in zip(guessed, results[len(programs) :], strict=True):
@@ -112,17 +120,15 @@ class Grader:
         self._version = version
         self._cpu_max_s = cpu_max_s
         self._runs_hidden = runs_hidden
+        self._prefers_run = environment.prefers_run
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader
-        self._finder: UseFinder | None = None
         if problem := assignment.problem:
             tasks = Tasks(assignment, problem, environment, rubric.limits, cpu_max_s, ())
             self._grader = ContestGrader(rubric, tasks)
         else:
             requests = ModuleRequests(assignment, environment)
             self._grader = SubmissionGrader(requests.for_submissions(rubric), rubric, environment)
-            if rubric.policy.is_protected and assignment.tests and assignment.settings.on_forbidden is UNSET:
-                self._finder = UseFinder(requests, rubric)
 
     @cached_property
     def visible_only(self) -> Grader:
@@ -130,32 +136,63 @@ class Grader:
         version = attrs.evolve(self._version, rubric=seal_rubric(self._rubric))
         return Grader(version, self._cpu_max_s, runs_hidden=False)
 
-    def grade(self, files: Mapping[str, bytes], *, is_correctable: bool = False) -> Steps:
+    def grade(self, files: Mapping[str, bytes], author: str = "", *, may_defer: bool = False) -> Steps:
         """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts.
 
-        If the submission `is_correctable`, and has forbidden uses that the teacher has not decided, no test
-        runs. Only such a grade in doubt has `unverified`, with these uses.
+        Args:
+            author: the student's id, for the answers that the teacher has given for single students.
+            may_defer: the visible tests run first. If a restriction stops one, a `Deferral` is the last step.
         """
-        tree = tuple(File.of(name, content).as_entry(name) for name, content in files.items())
-        submission = Submission(Student(""), tree)
-        rubric = self._rubric
+        submission = _create_submission(files, author)
         kept = InMemory()
-        queue = DirectQueue(kept, partial(disclose_timeout, rubric, tuple(files)))
-
-        def select(rounds: Rounds[T]) -> Rounds[T]:
-            return rounds if self._runs_hidden else skip_hidden(rounds, rubric, kept)
-
-        if is_correctable and self._finder:
-            uses = yield from queue.run(select(self._finder.find(submission, kept)))
-            if doubts := doubt_forbidden(rubric.assignment, uses):
-                refused = withhold(attrs.evolve(ungraded(rubric, submission, ""), doubts=tuple(doubts)))
-                yield attrs.evolve(refused, unverified=tuple(uses))
+        if may_defer and isinstance(self._grader, SubmissionGrader):
+            visible = yield from self.visible_only._run_tests(submission, kept)
+            if deferral := find_deferral(visible, self._rubric.assignment):
+                yield deferral
                 return
-        grade = yield from queue.run(select(self._grader.grade(submission)))
+        grade = yield from self._run_tests(submission, kept)
         # Without a program or a finished job there is nothing to decide, and no attempt may be used.
-        has_no_result = grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST)
-        gated = attrs.evolve(grade, doubts=()) if has_no_result and grade.points is None else withhold(grade)
-        yield attrs.evolve(gated, unsealed=grade.unsealed, guarded_uses=grade.guarded_uses)
+        gated = attrs.evolve(grade, doubts=()) if _has_no_result(grade) else withhold(grade)
+        yield attrs.evolve(gated, unsealed=grade.unsealed)
+
+    def _run_tests(self, submission: Submission, kept: InMemory) -> Generator[Any, Any, Grade]:
+        rounds = self._grader.grade(submission)
+        if not self._runs_hidden:
+            kept = VisibleResults(kept)
+            rounds = skip_hidden(rounds, self._rubric, kept)
+        paths = tuple(file.name for file in submission.files)
+        disclose = partial(disclose_timeout, self._rubric, paths)
+        return (yield from DirectQueue(kept, disclose, prefers_run=self._prefers_run).run(rounds))
+
+    def needs_plain_run(self, grade: Grade) -> bool:
+        """Whether a restriction may have changed the points of a grade."""
+        return isinstance(self._grader, SubmissionGrader) and self._grader.may_differ(grade)
+
+    def compare(self, files: Mapping[str, bytes], author: str) -> Steps:
+        """Yield the steps of the plain run, and then `Compared`. Nothing of it may reach the student.
+
+        The restricted run is repeated first, because an attempt does not store what its run has met.
+        """
+        grader = self._grader
+        assert isinstance(grader, SubmissionGrader)  # noqa: S101 (see `needs_plain_run`)
+        queue = DirectQueue(InMemory(), prefers_run=self._prefers_run)
+        try:
+            grade = yield from queue.run(grader.grade(_create_submission(files, author)))
+            differences = yield from queue.run(grader.compare(grade))
+        except Unfinished:
+            yield Compared(is_complete=False)
+            return
+        gated = withhold(attrs.evolve(grade, doubts=tuple(map(doubt_difference, differences))))
+        yield Compared(gated.doubts, is_complete=grade.inconclusive.isdisjoint(LOST))
+
+
+def _create_submission(files: Mapping[str, bytes], author: str) -> Submission:
+    tree = tuple(File.of(name, content).as_entry(name) for name, content in files.items())
+    return Submission(Student(author), tree)
+
+
+def _has_no_result(grade: Grade) -> bool:
+    return grade.points is None and (grade.is_unreadable or not grade.inconclusive.isdisjoint(LOST))
 
 
 def disclose_timeout(rubric: Rubric, paths: Iterable[str], task: Task, timeout: TimedOutTest) -> str | None:

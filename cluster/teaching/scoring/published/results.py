@@ -23,13 +23,17 @@ from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.rubric import AFTER_DUE_DATE, AFTER_PUBLISHED, NEVER
+from cluster.teaching.scoring.published.deferral import Deferral
 
 _LIMIT = f"After {FREE_FAILURES} submissions without points, each further one uses an attempt"
 NOT_GRADED = f"it could not be graded: submit it again, or ask your teacher. {_LIMIT}"
 HOST_FAILED = "the server was overloaded or faulty, so this submission uses no attempt: submit it again later"
 NOT_SCORED = f"its tests ran, but gave no points: ask your teacher. {_LIMIT}"
 IN_DOUBT = "its points are in doubt, so only your teacher can decide them"
-FORBIDDEN = "it uses something that this exercise forbids, so no test ran. Correct it, and submit again"
+DEFERRED = (
+    "a restriction of this exercise has stopped a test, so this has used no attempt. Correct it, and submit "
+    "again. To have it graded as it is, submit the same files again, or leave it until the exercise ends"
+)
 SEALED = "Your submission is stored. Its points and further results are sealed for now."
 PRACTICE_ONLY = "Practice runs only the visible tests of this exercise, and gives no points."
 
@@ -54,14 +58,15 @@ def may_be_provoked(grade: Grade) -> bool:
 
 def describe_doubt(grade: Grade, *, is_new_attempt: bool) -> AttemptResult:
     """Return the result of a grade in doubt. It has no cause, which may quote a hidden test."""
-    reasons = grade.unverified or grade.guarded_uses
-    lines = "".join(dict.fromkeys(f"{each.describe()}\n" for each in reasons))[:COMPILER_MAX]
-    message = FORBIDDEN if grade.unverified else IN_DOUBT
-    if is_new_attempt and grade.unverified:
-        message += ": this has used no attempt. If you leave it as it is, your teacher will decide"
-    elif is_new_attempt:
-        message += ". It is stored with its time, and uses an attempt"
-    return AttemptResult(None, grade.points_max, message, lines, feedback=f"Not graded: {message}\n{lines}")
+    message = f"{IN_DOUBT}. It is stored with its time, and uses an attempt" if is_new_attempt else IN_DOUBT
+    return AttemptResult(None, grade.points_max, message, feedback=f"Not graded: {message}\n")
+
+
+def describe_deferral(deferral: Deferral) -> AttemptResult:
+    """Return the result of a deferred attempt, which has the restricted lines and no test."""
+    lines = "".join(f"{line}\n" for line in deferral.lines)[:COMPILER_MAX]
+    feedback = f"Not graded: {DEFERRED}\n{lines}"
+    return AttemptResult(None, deferral.points_max, DEFERRED, lines, feedback=feedback)
 
 
 def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:

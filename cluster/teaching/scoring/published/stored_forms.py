@@ -2,6 +2,7 @@
 
 - A file's `reason` and `subject` are stored together as one string, under `reason`.
 - An assignment's `is_exercise` is not stored: only an exercise has the field `shown`, even if that is empty.
+- An environment's `prefers_run` is stored as an empty `identity`, which is what 0.11.0 has written there.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ from typing import Any
 
 import attrs
 
-from cluster.teaching.scoring.model.assignment import Assignment, FileRole, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, FileRole, SourceFile
 from cluster.teaching.scoring.model.file_reasons import decode_reason, encode_reason
 
 
@@ -22,6 +23,9 @@ def store_fields(value: object, fields: dict[str, Any]) -> dict[str, Any]:
     elif isinstance(value, Assignment) and value.is_exercise:
         fields = {**fields, "shown": value.shown}
         del fields["is_exercise"]
+    elif isinstance(value, Environment):
+        fields = {**fields, "identity": "" if value.prefers_run else "main"}
+        fields.pop("prefers_run", None)
     else:
         return fields
     # Versions are compared by their bytes, so the fields keep the order of their declaration.
@@ -33,6 +37,8 @@ def load_fields(kind: type, fields: dict[str, Any]) -> dict[str, Any]:
     if kind in {FileRole, SourceFile}:
         reason, subject = decode_reason(fields["reason"])
         return {**fields, "reason": reason, "subject": subject}
+    if kind is Environment:
+        return {**fields, "identity": "", "prefers_run": not fields["identity"]}
     if kind is Assignment:
         shown = fields.get("shown")
         return {**fields, "is_exercise": shown is not None, "shown": shown or ()}

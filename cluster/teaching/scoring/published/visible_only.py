@@ -1,4 +1,4 @@
-"""Grades a practice submission without running the hidden tests.
+"""Grades a submission without running the hidden tests.
 
 Omitting their results is not enough where anyone may submit without limit: a program could loop for some
 hidden inputs, and the time of the response would tell which.
@@ -14,7 +14,7 @@ from cluster.api.steps import StepLoop
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.responses import CaseResult, Compilation, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
-from cluster.teaching.scoring.tasks.result_cache import Kept
+from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds
 from cluster.teaching.scoring.tasks.task import NAME_MAX, TaskKind
 
@@ -22,6 +22,23 @@ T = TypeVar("T")
 
 _NO_UNITS = ProgramOutcome(Verdict.OK, compilation=Compilation())
 _PASSED_CASE = ProgramOutcome(Verdict.OK, runs=(CaseResult(Verdict.OK),))
+
+
+class VisibleResults(InMemory):
+    """Keeps the placeholders of `skip_hidden` to itself, and shares all real results with a later grading."""
+
+    def __init__(self, shared: InMemory) -> None:
+        super().__init__()
+        self._shared = shared
+
+    def get(self, key: str) -> ProgramOutcome | None:
+        return super().get(key) or self._shared.get(key)
+
+    def put(self, key: str, result: ProgramOutcome) -> None:
+        if result is _NO_UNITS or result is _PASSED_CASE:
+            super().put(key, result)
+        else:
+            self._shared.put(key, result)
 
 
 def seal_rubric(rubric: Rubric) -> Rubric:

@@ -7,12 +7,9 @@ import pytest
 from cluster.api.doubts import Answer, Doubt
 from cluster.teaching.api import exercises
 from cluster.teaching.api.exercises import FREE_FAILURES
-from cluster.teaching.scoring.model.submission import Student, Submission
+from cluster.teaching.exercise_server.store.attempts import DOUBT_MARKS
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
-from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.responses import Reason
 from cluster.teaching.scoring.published import version as versions
-from cluster.teaching.scoring.published.grader import Grader
 from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)
 
@@ -116,44 +113,37 @@ def test_stored_version_with_a_doubt_accepts_attempts_and_tells_its_owner(world,
     assert "doubt" not in world.view(world.first)["attempts"][-1], "it has no program"
 
 
-def hand_in_forbidden(world, monkeypatch, credential, text):
-    """Submit code for which the grader gives the free response."""
-    use = Reason("api", "Main.java", 7, "java.lang.reflect.Field", "reflection is forbidden")
-
-    def refuse(self, files, *, is_correctable):
-        assert is_correctable
-        yield Grade(Submission(Student(""), ()), None, 4, unverified=(use,), doubts=(DOUBT,))
-
-    with monkeypatch.context() as patch:
-        patch.setattr(Grader, "grade", refuse)
-        assert world.hand_in(credential, text) == 200
+def hand_in_forbidden(world, credential, text):
+    """Store an attempt as release 0.11.0 did for a forbidden use."""
+    world.solve(credential, f"{text} doubt{world.version}")
+    world.query(
+        "UPDATE attempts SET points_max = NULL, tries = ? WHERE id = (SELECT max(id) FROM attempts)",
+        DOUBT_MARKS["correctable"],
+    )
 
 
-def test_forbidden_use_is_free_and_in_doubt_until_it_is_corrected(world, monkeypatch):
+def test_stored_forbidden_use_is_free_and_in_doubt_until_it_is_corrected(world):
     world.ask("PATCH", "", {"attempts": 1})
     for _each in range(FREE_FAILURES + 1):
-        hand_in_forbidden(world, monkeypatch, world.first, "v3=4")
+        hand_in_forbidden(world, world.first, "v3=4")
     attempt = world.ask("GET", "/v1/student/attempts/3", token=world.first)
-    assert (attempt["doubt"], attempt["result"]["compiler"]) == (
-        "correctable",
-        "Main.java:7: reflection is forbidden\n",
-    )
+    assert (attempt["doubt"], "deferred" in attempt) == ("correctable", False)
     assert (world.view(world.first)["attempts_left"], len(find_row(world, "s1")["doubts"])) == (1, 1)
     world.solve(world.first, "v2=2 v3=2")
     assert world.list_points()["s1"] == 2
     student = msgspec.convert(find_row(world, "s1"), exercises.Student)
     assert (student.attempts, student.accepted_attempts) == (FREE_FAILURES + 2, 1)
 
-    hand_in_forbidden(world, monkeypatch, world.second, "v3=4")
-    hand_in_forbidden(world, monkeypatch, world.second, "v3=3")
+    hand_in_forbidden(world, world.second, "v3=4")
+    hand_in_forbidden(world, world.second, "v3=3")
     world.publish()
     world.regrade()
     assert world.list_points() == {"s1": 2, "s2": 3}, "a replaced submission has used no attempt"
     assert world.ask("GET")["outdated"] == 0
 
 
-def test_a_correction_replaces_a_forbidden_use_whose_regrade_is_already_prepared(world, monkeypatch):
-    hand_in_forbidden(world, monkeypatch, world.first, "v3=4")
+def test_a_correction_replaces_a_forbidden_use_whose_regrade_is_already_prepared(world):
+    hand_in_forbidden(world, world.first, "v3=4")
     world.publish()
     world.work()
     world.solve(world.first, "v3=2")
@@ -161,10 +151,10 @@ def test_a_correction_replaces_a_forbidden_use_whose_regrade_is_already_prepared
     assert (world.list_points()["s1"], applied["outdated"]) == (2, 0)
 
 
-def test_late_correction_leaves_the_punctual_submission_in_doubt(world, monkeypatch):
+def test_late_correction_leaves_the_punctual_submission_in_doubt(world):
     rules = {"deadline": world.format_time(10), "late_until": world.format_time(1000), "late_penalty": 50}
     world.ask("PATCH", "", rules)
-    hand_in_forbidden(world, monkeypatch, world.first, "v3=4")
+    hand_in_forbidden(world, world.first, "v3=4")
     world.wait(20)
     world.solve(world.first, "v2=4 v3=4")
     assert world.list_points()["s1"] is None

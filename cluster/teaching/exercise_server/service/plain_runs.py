@@ -1,0 +1,89 @@
+"""Finds the grades that a plain run has put in doubt. Only teachers' routes may use this module.
+
+A plain run can read every secret, and even one bit of its outcome would be a leak. So the student and the
+platform keep the restricted points, and neither `Standing` nor the recorded grade knows of the doubt.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+import attrs
+from msgspec import UNSET
+from msgspec.structs import replace
+
+from cluster.api.doubts import Doubt
+from cluster.gateway.store.engine import Execute
+from cluster.teaching.exercise_server.service.standings import Standing, read_own_standings
+from cluster.teaching.exercise_server.store import attempts, exercises, plain_runs
+from cluster.teaching.exercise_server.store.exercises import Selection, StudentRecord
+from cluster.teaching.scoring.gradebook.grades import compare_grades, compute_grade, is_corrected
+
+
+class Finding(NamedTuple):
+    """The plain runs of one student.
+
+    Attributes:
+        doubts: those that could change the grade, each cause once, with the evidence of the latest attempt.
+        pending: the attempts whose plain run is not done yet.
+    """
+
+    student: StudentRecord
+    doubts: tuple[Doubt, ...]
+    pending: int
+
+
+def read_findings(execute: Execute, selections: Iterable[Selection]) -> dict[int, Finding]:
+    """Return the students who have a plain run with a doubt or without an end, by their numbers."""
+    found = plain_runs.list_open(execute, selections)
+    if not found:
+        return {}
+    students = list(exercises.find_students(execute, found).values())
+    records = exercises.find_all(execute, {each.exercise for each in students})
+    standings = read_own_standings(execute, records, students)
+    doubtful = [(at, number) for at, own in found.items() for number in sorted(own) if own[number]]
+    doubts: dict[int, dict[str, Doubt]] = {student: {} for student in found}
+    for (student, number), (_student, results) in zip(
+        doubtful, attempts.read_results(execute, doubtful), strict=True
+    ):
+        decisive = (each for each in results.doubts if _may_change_grade(standings[student], number, each))
+        doubts[student].update((each.cause, each) for each in decisive)
+    return {
+        each.id: Finding(each, tuple(doubts[each.id].values()), [*found[each.id].values()].count(False))
+        for each in students
+    }
+
+
+def list_in_doubt(execute: Execute, selections: Iterable[Selection]) -> list[StudentRecord]:
+    """Return the students whose grade a plain run has put in doubt."""
+    return [each.student for each in read_findings(execute, selections).values() if each.doubts]
+
+
+def count_in_doubt(execute: Execute, selection: Selection) -> int:
+    """Return the number of students whose grade waits for the teacher, because of any kind of doubt."""
+    withheld = exercises.count_students(execute, selection, attempts.IS_WITHHELD)
+    if not (students := tuple(each.id for each in list_in_doubt(execute, [selection]))):
+        return withheld
+    both = exercises.count_students(
+        execute, Selection(selection.exercise, students=students), attempts.IS_WITHHELD
+    )
+    return withheld + len(students) - both
+
+
+def _may_change_grade(standing: Standing, number: int, doubt: Doubt) -> bool:
+    """Whether the grade would differ if an attempt had the other points. Unknown points may be all."""
+    attempt = next(each for each in standing.attempts if each.number == number)
+    if standing.student.adjustments.points is not None or is_corrected(
+        attempt, standing.attempts, standing.rules
+    ):
+        return False
+    measured = next((each for each in doubt.evidence if each.other_points is not None), None)
+    maximum = (measured and measured.points_max) or attempt.points_max or 1.0
+    points = measured.other_points if measured else maximum
+    raised = replace(attempt, status="graded", points=points, points_max=maximum, doubt=UNSET)
+    other = attrs.evolve(
+        standing, attempts=[raised if each is attempt else each for each in standing.attempts]
+    )
+    before, after = (compute_grade(each.rivals, each.rules) for each in (standing, other))
+    return compare_grades(before, after) in {"gains", "loses"}
