@@ -125,6 +125,7 @@ nav:
           - Doubts: reference/doubts.md
           - Tests by output: reference/output-tests.md
           - Protected tests: reference/protected-tests.md
+          - Restrictions and the plain run: reference/restrictions.md
           - Parts of the score: reference/score-parts.md
           - Exercises and courses: reference/exercises.md
           - Uploaded folders: reference/authoring.md
@@ -170,3 +171,4 @@ nav:
           - Roll javac back after each request: internals/decisions/0025-javac-is-rolled-back.md
           - Restore no JVM from a snapshot: internals/decisions/0026-no-snapshots-of-jvms.md
           - One session for each credential in a browser: internals/decisions/0027-browser-sessions.md
+          - Grading measures what a restriction costs: internals/decisions/0028-the-plain-run.md

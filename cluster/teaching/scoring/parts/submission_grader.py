@@ -46,8 +46,6 @@ class SubmissionGrader:
         mains = (assignment.settings.common_main_class, *map(assignment.get_main_class, assignment.cases))
         self._started = set(map(strip_package, mains))
         has_only_units = not (assignment.cases or rubric.parts)
-        self._graded = requests.tested_names | assignment.list_types(Role.FALLBACK) if has_only_units else set()
-        has_only_units = not (assignment.cases or rubric.parts)
         self._graded = (
             requests.tested_names | assignment.list_types(Role.FALLBACK) if has_only_units else set()
         )

@@ -27,18 +27,30 @@ _VIOLATIONS = frozenset({Kind.API, Kind.CLASS, Kind.NAMESAKE})
 """The kinds that `on_forbidden` decides for all students."""
 
 _WORDING = {
-    Kind.API: ("they use {}, which protected tests forbid", "Allow it, although it can reach the tests"),
-    Kind.CLASS: ("they use your class {}, which seems to belong to the tests", "Let them use all of it"),
-    Kind.NAMESAKE: ("they declare their own {}, which the tests do not get", "Give the tests their version"),
-    Kind.READ: ("they need {}, which programs can't read", "Let them read it, even if it has the answers"),
-    Kind.WRITE: ("they need to change {} or its folder, which is read-only", "Let them read and change it"),
-    Kind.OWN: ("their version of {} is not used", "Use their version, although the tests may rely on it"),
-    Kind.LACK: ("they lack {}, which students seem to write", "Give them the assignment's version"),
+    Kind.API: ("students use {}, which protected tests forbid", "Allow it, although it may reach the tests"),
+    Kind.CLASS: ("students use your class {}, which seems to belong to the tests", "Let them use all of it"),
+    Kind.NAMESAKE: (
+        "students declare their own {}, which the tests do not get",
+        "Let the tests use it",
+    ),
+    Kind.READ: (
+        "students need {}, which programs can't read",
+        "Allow it, even if the file has the answers",
+    ),
+    Kind.WRITE: (
+        "students need to change {} or its folder, which is read-only",
+        "Let them change it",
+    ),
+    Kind.OWN: (
+        "students' own version of {} is not used",
+        "Use it, although the tests may rely on it",
+    ),
+    Kind.LACK: ("students lack {}, which seems to be theirs to write", "Give them your version"),
 }
 """For each kind, the cause of its doubt and the meaning of the answer that allows it."""
 
-_UNEQUAL = "their result passes as equal to an expected value that denies it, which protected tests forbid"
-_UNEXPLAINED = "they get more points without protection, and no single restriction explains that"
+_UNEQUAL = "a result passes as equal to an expected value that denies it, which protected tests forbid"
+_UNEXPLAINED = "students get more points without protection, and no single restriction explains that"
 
 UNPROTECTED = Answer("Grade without protection, although results can then be forged", {"unprotected": True})
 
@@ -95,7 +107,8 @@ def doubt_difference(difference: Difference) -> Doubt:
         lines=difference.lines,
     )
     keep = confirm(
-        f"may not {kind} {subject}", "Use your version" if kind is Kind.OWN else "Keep the lower points"
+        f"may not {kind} {subject}",
+        "Do not use their version" if kind is Kind.OWN else "Keep the lower points",
     )
     if kind is Kind.OTHER:
         return Doubt(_UNEXPLAINED, (UNPROTECTED, keep), code=codes.RESTRICTION, evidence=(evidence,))

@@ -221,8 +221,6 @@ class Requests:
                 for each in self._fallback.keys() & list_classes([text])
             ):
                 own.replaced.append(name)
-            elif not all(may_replace(self._fallback[each], text) for each in self._fallback.keys() & list_classes([text])):
-                own.replaced.append(name)
             elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
                 own.notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
             elif not self._is_students_test(name, text):

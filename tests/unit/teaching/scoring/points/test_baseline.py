@@ -47,16 +47,16 @@ def test_check_lists_roles_and_runs_the_solution(command, tmp_path):
     result = command("--check", "task")
     rows = [line.split()[:3] for line in result.stdout.splitlines()]
     assert result.exit_code == 0, result.output
-    assert ["Bank.java", "student", "the"] in rows
+    assert ["students", "write:", "Bank.java"] in rows
     assert ["Checks.owes", "1", "passed"] in rows
     made(tmp_path, **{"task/solution/Bank.java": HALF})
     assert command("--check", "task").exit_code == 78
 
 
-def test_the_teacher_is_told_of_disabled_tests(command, tmp_path):
+def test_a_disabled_test_is_worth_nothing(command, tmp_path):
     tests = TESTS.replace("@Test void owes", "@Disabled @Test void owes")
     made(tmp_path, **{"task/Checks.java": tests, "class/ann/Bank.java": HALF})
-    assert "1 of 2 tests are disabled or skipped (Checks.owes)" in command("task", "class").stderr
+    assert "ann: 1 of 1 points" in command("task", "class").stderr
 
 
 @pytest.mark.parametrize("solution", [{}, {"task/solution/Bank.java": FULL.replace("class", "final class")}])

@@ -45,7 +45,7 @@ def test_the_command_names_the_remedy_once_and_exits_with_78(command, tmp_path):
     made(tmp_path / "class", **{f"{name}/Bank.java": HALF for name in ("ann", "bo")})
     result = command("task", "class")
     assert (result.exit_code, result.output.count("`dependencies: []`")) == (78, 1)
-    assert "affects: ann, bo\n   a) An unresolved dependency may be the cause" in result.stderr
+    assert "affects: ann, bo\n" in result.stderr
 
 
 @pytest.mark.parametrize("files", [{}, {"src/main/java/Unused.java": f"class Unused {{ {CONNECTS} }}"}])

@@ -13,6 +13,8 @@ from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
+from cluster.teaching.scoring.plain_run import comparison
+from cluster.teaching.scoring.plain_run.trials import Trials
 from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
@@ -45,13 +47,15 @@ def test_a_compiler_timeout_on_one_of_several_workers_leaves_the_job_unfinished(
     assert ProgramOutcome(Verdict.TIME_LIMIT, "too slow", runs=runs).unfinished == "too slow"
 
 
-def test_a_lost_trial_leaves_the_grade_empty(url: str, course: Path, monkeypatch) -> None:
-    def try_files(_rubric, requests, program, _results):
-        sources = {name: f"{text} // compiles slowly" for name, text in program.sources.items()}
-        yield from requests.run(requests.tasks(attrs.evolve(program, sources=sources))[0])
-        return []
+def test_a_lost_plain_run_leaves_the_grade_empty(url: str, course: Path, monkeypatch) -> None:
+    prepare = Trials.prepare
 
-    monkeypatch.setattr("cluster.teaching.scoring.parts.submission_grader.doubt_data", try_files)
+    def prepare_slow_plain_run(self, program, trial):
+        sources = {name: f"{text} // compiles slowly" for name, text in program.sources.items()}
+        return prepare(self, attrs.evolve(program, sources=sources) if trial.is_plain else program, trial)
+
+    monkeypatch.setattr(comparison, "ALWAYS", True)
+    monkeypatch.setattr(Trials, "prepare", prepare_slow_plain_run)
     (ann,) = Client(url).grade(course / "sum", course / "class/ann")
     assert (ann.points, ann.doubts, ann.inconclusive) == (None, (), {Verdict.EXPIRED})
 
