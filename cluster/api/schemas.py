@@ -19,7 +19,7 @@ from cluster.api.doubts import Doubt
 from cluster.api.jars import JARS_MAX
 from cluster.api.removed_fields import RefusesRemovedFields
 from cluster.limits import INPUT_MAX, LIBRARIES_MAX, MIB
-from cluster.wire.file_uses import FileUse
+from cluster.wire.file_uses import UsedFile
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import EMPTY_FOLDER as EMPTY_FOLDER
 from cluster.wire.jobs import (
@@ -773,7 +773,7 @@ class ProgramResult(msgspec.Struct, frozen=True, kw_only=True):
     points_max: float | UnsetType = UNSET
     left_out: tuple[str, ...] | UnsetType = UNSET
     opened_files: tuple[str, ...] | UnsetType = UNSET
-    file_uses: tuple[FileUse, ...] | UnsetType = UNSET
+    file_uses: tuple[UsedFile, ...] | UnsetType = UNSET
     unverified: tuple[UnverifiedReason, ...] | UnsetType = UNSET
     uses: UseReport | UnsetType = UNSET
     runs: tuple[RunResult, ...] = ()

@@ -29,7 +29,7 @@ class FileUseKind(enum.StrEnum):
     UNLISTED = "unlisted"
 
 
-class FileUse(msgspec.Struct, frozen=True):
+class UsedFile(msgspec.Struct, frozen=True):
     """The first use of this kind of a file or a folder, by the program or by other code.
 
     Attributes:
@@ -48,12 +48,12 @@ class FileUse(msgspec.Struct, frozen=True):
         return bool(self.file)
 
 
-UNLISTED = FileUse(FileUseKind.UNLISTED, ".")
+UNLISTED = UsedFile(FileUseKind.UNLISTED, ".")
 
 
-def merge_file_uses(uses: Iterable[FileUse]) -> tuple[FileUse, ...]:
+def merge_file_uses(uses: Iterable[UsedFile]) -> tuple[UsedFile, ...]:
     """Return the uses of several runs without repetitions."""
-    first: dict[tuple[str, str, bool], FileUse] = {}
+    first: dict[tuple[str, str, bool], UsedFile] = {}
     for use in uses:
         first.setdefault((use.kind, use.path, use.by_program), use)
     if len(first) > FILE_USES_MAX:

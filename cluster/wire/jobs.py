@@ -11,7 +11,7 @@ from typing import Annotated
 import msgspec
 
 from cluster.limits import MIB, RUNS_MAX, Limits
-from cluster.wire.file_uses import FileUse
+from cluster.wire.file_uses import UsedFile
 from cluster.wire.hints import Hint
 from cluster.wire.queries import Query, QueryResult
 from cluster.wire.traces import Tracing
@@ -544,7 +544,7 @@ class Run(msgspec.Struct, frozen=True):
     stack: str | msgspec.UnsetType = msgspec.UNSET
     windows: tuple[Picture, ...] | msgspec.UnsetType = msgspec.UNSET
     files_removed: tuple[str, ...] | msgspec.UnsetType = msgspec.UNSET
-    file_uses: tuple[FileUse, ...] | msgspec.UnsetType = msgspec.UNSET
+    file_uses: tuple[UsedFile, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 class TestVerdict(enum.StrEnum):
@@ -818,7 +818,7 @@ class JobResult(msgspec.Struct, frozen=True):
     trace: bytes | msgspec.UnsetType = msgspec.UNSET
     transfer_s: float = 0.0
     opened_files: tuple[str, ...] = ()
-    file_uses: tuple[FileUse, ...] | msgspec.UnsetType = msgspec.UNSET
+    file_uses: tuple[UsedFile, ...] | msgspec.UnsetType = msgspec.UNSET
 
 
 def build_host_fault(fault: HostFault, message: str, worker: int = -1) -> JobResult:

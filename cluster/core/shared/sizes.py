@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from cluster.wire.file_uses import FileUse
+from cluster.wire.file_uses import UsedFile
 from cluster.wire.jobs import DataFile, JobResult, LiveResults, Program, Source, UnitTest
 from cluster.wire.windows import ScreenFrame
 
@@ -13,7 +13,7 @@ OVERHEAD = 512
 _SEGMENT_BYTES = 8
 """Bytes of one entry of `Run.interleaving` in memory."""
 _FILE_USE_BYTES = 48
-"""Bytes of a `FileUse` on the wire, without its texts."""
+"""Bytes of a `UsedFile` on the wire, without its texts."""
 
 
 def frame_bytes(frame: ScreenFrame) -> int:
@@ -56,7 +56,7 @@ def result_bytes(result: JobResult) -> int:
     return total
 
 
-def file_use_bytes(use: FileUse) -> int:
+def file_use_bytes(use: UsedFile) -> int:
     """Approximate size of one use of a file."""
     return _FILE_USE_BYTES + _text_bytes(use.path) + _text_bytes(use.file)
 

@@ -34,7 +34,7 @@ from cluster.gateway.hints.finder import IN_HINT, IN_LIBRARY_HINT, View, find_hi
 from cluster.gateway.problems import JSON, PROBLEM, TEXT, BodyChunks, Reply, encode_line, format_retry_after
 from cluster.gateway.server.body_stream import LARGE, chunks_of, text_of, with_runs
 from cluster.gateway.suite_results import list_reasons, points_of
-from cluster.wire.file_uses import FileUse, merge_file_uses
+from cluster.wire.file_uses import UsedFile, merge_file_uses
 from cluster.wire.jobs import MAIN_CLASS_ADVICE, JobResult, Refusal, RefusalReason, Run, Verdict
 from cluster.wire.traces import Trace
 
@@ -264,7 +264,7 @@ def _program_result(response: JobResponse, result: JobResult, view: View, *, run
     )
 
 
-def _list_file_uses(result: JobResult) -> tuple[FileUse, ...] | msgspec.UnsetType:
+def _list_file_uses(result: JobResult) -> tuple[UsedFile, ...] | msgspec.UnsetType:
     lists = [run.file_uses for run in result.runs if run.file_uses is not UNSET]
     return merge_file_uses(chain.from_iterable(lists)) if lists else result.file_uses
 

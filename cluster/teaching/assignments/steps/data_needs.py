@@ -25,19 +25,19 @@ from cluster.teaching.scoring.tasks.data_access import list_paths, restrict, sel
 from cluster.teaching.scoring.tasks.data_names import DataNames
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather
-from cluster.wire.file_uses import UNLISTED, FileUse, FileUseKind
+from cluster.wire.file_uses import UNLISTED, FileUseKind, UsedFile
 
 
 @attrs.frozen
 class Trace:
     """The uses of files in the solution's unit tests, and in its visible and hidden input/output tests."""
 
-    units: Sequence[FileUse]
-    visible_cases: Sequence[FileUse]
-    hidden_cases: Sequence[FileUse]
+    units: Sequence[UsedFile]
+    visible_cases: Sequence[UsedFile]
+    hidden_cases: Sequence[UsedFile]
 
     @property
-    def cases(self) -> Sequence[FileUse]:
+    def cases(self) -> Sequence[UsedFile]:
         return [*self.visible_cases, *self.hidden_cases]
 
 
@@ -136,13 +136,13 @@ def _passes_cases(assignment: Assignment, environment: Environment) -> Rounds[bo
     return all(run.verdict in PASSED for result in results for run in result.runs)
 
 
-def _list_uses(result: ProgramOutcome) -> Sequence[FileUse]:
+def _list_uses(result: ProgramOutcome) -> Sequence[UsedFile]:
     if result.verdict == Verdict.REFUSED:
         return [UNLISTED]
     if result.verdict in INCONCLUSIVE:
         raise Unfinished(f"the solution has no result: {result.message}", result)
     # These count as the program's even without a frame of its code, as in a thread of the JDK.
-    return [*result.file_uses, *(FileUse(FileUseKind.READ, path, "?") for path in result.opened_files)]
+    return [*result.file_uses, *(UsedFile(FileUseKind.READ, path, "?") for path in result.opened_files)]
 
 
 def _summarize(assignment: Assignment, trace: Trace) -> DataUse:
@@ -150,11 +150,11 @@ def _summarize(assignment: Assignment, trace: Trace) -> DataUse:
     # A look at a folder concerns the files in it only if the code lists folders.
     lists = lists_folders([*names.test_code, *names.program_code])
 
-    def select(uses: Iterable[FileUse], *kinds: FileUseKind) -> set[DataFile]:
+    def select(uses: Iterable[UsedFile], *kinds: FileUseKind) -> set[DataFile]:
         paths = {use.path for use in uses if use.kind in kinds}
         return {file for file in assignment.data if not paths.isdisjoint(file.paths)}
 
-    def select_seen(uses: Sequence[FileUse]) -> set[DataFile]:
+    def select_seen(uses: Sequence[UsedFile]) -> set[DataFile]:
         folders = {use.path for use in uses if lists and use.kind == FileUseKind.EXAMINED}
         listed = (f for f in assignment.data if any((dirname(path) or ".") in folders for path in f.paths))
         return select(uses, FileUseKind.EXAMINED).union(listed)

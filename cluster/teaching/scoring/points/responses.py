@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from cluster.formatting import abbreviate
 from cluster.io_tests.outputs import read_output
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
-from cluster.wire.file_uses import FileUse
+from cluster.wire.file_uses import UsedFile
 from cluster.wire.hints import JAVAFX, NEEDS_DISPLAY, Hint, quote_code
 from cluster.wire.jobs import IGNORED_TEST_CODE, MOVED_PACKAGE_CODE, OmittedFile, SourceLine
 from cluster.wire.uses import UseReport
@@ -255,7 +255,7 @@ class ProgramOutcome(msgspec.Struct, frozen=True, omit_defaults=True):
     host_fault: str = ""
     is_too_large: bool = False
     opened_files: tuple[str, ...] = ()
-    file_uses: tuple[FileUse, ...] = ()
+    file_uses: tuple[UsedFile, ...] = ()
 
     @property
     def compiler_text(self) -> str:

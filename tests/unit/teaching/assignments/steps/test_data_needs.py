@@ -12,7 +12,7 @@ from cluster.teaching.scoring.points.protection import Policy
 from cluster.teaching.scoring.points.responses import CaseResult, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
-from cluster.wire.file_uses import UNLISTED, FileUse
+from cluster.wire.file_uses import UNLISTED, UsedFile
 from tests.support.folders import made
 
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
@@ -49,7 +49,7 @@ def reading(name, *uses):
         runs = (
             CaseResult("ok" if kinds[name(test.stdin)] == "read" else "wrong_answer") for test in task.tests
         )
-        own = (FileUse(kind, path, "Tax.java") for path, kind in kinds.items())
+        own = (UsedFile(kind, path, "Tax.java") for path, kind in kinds.items())
         return ProgramOutcome("ok", runs=tuple(runs), file_uses=(*own, *uses))
 
     return run
@@ -118,7 +118,7 @@ def test_unopened_files_of_a_listed_folder_are_kept_only_if_the_solution_depends
     tmp_path, needed, kept
 ):
     def run(task):
-        uses = (FileUse("examined", "maps", "Map.java"), FileUse("read", "maps/a.txt", "Map.java"))
+        uses = (UsedFile("examined", "maps", "Map.java"), UsedFile("read", "maps/a.txt", "Map.java"))
         verdict = "ok" if needed in task.request.files else "wrong_answer"
         return ProgramOutcome("ok", runs=(CaseResult(verdict),), file_uses=uses)
 
@@ -144,7 +144,7 @@ def test_names_decide_if_the_cluster_cannot_report_the_files(tmp_path, result):
 )
 def test_files_are_guarded_only_if_the_tests_rely_on_some(tmp_path, uses, writable, secret):
     files = {"T.java": "import org.junit.Test; class T { @Test void a() { } }", "a.txt": "x", "b.txt": "x"}
-    result = ProgramOutcome("ok", file_uses=tuple(FileUse(*use) for use in uses))
+    result = ProgramOutcome("ok", file_uses=tuple(UsedFile(*use) for use in uses))
     assignment = settle(tmp_path, files, lambda _task: result).assignment
     assert assignment.settings.writable_files == writable
     assert [file.path for file in assignment.data if file.is_secret] == secret
