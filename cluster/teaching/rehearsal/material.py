@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 import re
 import secrets
+from collections.abc import Iterator
 from functools import cache
 
 import attrs
@@ -12,6 +13,7 @@ import attrs
 from cluster.errors import ConfigError
 from cluster.source.lexer import mask_code
 from cluster.teaching.api.exercises import StudentCursor
+from cluster.tools.bench.student_loops import deal_loops
 
 Files = dict[str, str]
 
@@ -23,11 +25,9 @@ _METHOD_START = re.compile(
 
 
 class Mistake(enum.Enum):
-    """A mistake, and the statement that makes it."""
-
-    NONE = ""
-    LOOP = " for (int endless = 0; endless == 0; ) { }"
-    COMPILE_ERROR = " misspelledName();"
+    NONE = enum.auto()
+    LOOP = enum.auto()
+    COMPILE_ERROR = enum.auto()
 
 
 @attrs.frozen
@@ -50,6 +50,9 @@ class Material:
     inputs: tuple[str, ...] = ("5\n", "3\n")
     points: float | None = None
     has_windows: bool = False
+    # Each has its own sequence, so that the share of unprovable loops holds for runs and for submissions.
+    _run_loops: Iterator[str] = attrs.field(factory=deal_loops, init=False, eq=False, repr=False)
+    _submission_loops: Iterator[str] = attrs.field(factory=deal_loops, init=False, eq=False, repr=False)
 
     def __attrs_post_init__(self) -> None:
         if not any(map(_find_bodies, self.sources.values())):
@@ -57,10 +60,10 @@ class Material:
 
     def make_submission(self, mistake: Mistake) -> Files:
         """Return files that differ at each call, so no cache helps."""
-        return _vary(self.sources, mistake)
+        return _vary(self.sources, mistake, self._submission_loops)
 
     def make_program(self, mistake: Mistake) -> Files:
-        return _vary(self.sources | self.launcher, mistake)
+        return _vary(self.sources | self.launcher, mistake, self._run_loops)
 
     def insert(self, typed: str, closing: str) -> StudentCursor:
         """Return the files with text before and after the cursor, at the start of their first method."""
@@ -82,15 +85,18 @@ def _make_mark() -> str:
     return f"\n// {secrets.token_hex(8)}\n"
 
 
-def _vary(files: Files, mistake: Mistake) -> Files:
+def _vary(files: Files, mistake: Mistake, loops: Iterator[str]) -> Files:
+    if mistake is Mistake.LOOP:  # a loop must be reached, whichever method is called
+        loop = next(loops)
+        files = {name: _insert(source, loop, _find_bodies(source)) for name, source in files.items()}
+    elif mistake is Mistake.COMPILE_ERROR:
+        call = " misspelledName();"
+        files = {name: _insert(source, call, _find_bodies(source)[:1]) for name, source in files.items()}
     mark = _make_mark()
-    return {name: _add_mistake(source, mistake) + mark for name, source in files.items()}
+    return {name: source + mark for name, source in files.items()}
 
 
-def _add_mistake(source: str, mistake: Mistake) -> str:
-    offsets = _find_bodies(source)
-    if mistake is not Mistake.LOOP:  # a loop must be reached, whichever method is called
-        offsets = offsets[:1]
+def _insert(source: str, statement: str, offsets: list[int]) -> str:
     for offset in reversed(offsets):
-        source = source[:offset] + mistake.value + source[offset:]
+        source = source[:offset] + statement + source[offset:]
     return source

@@ -11,6 +11,7 @@ import msgspec
 from cluster.errors import Unavailable
 from cluster.tools.bench import submissions
 from cluster.tools.bench.plain import CPU_LIMIT_S
+from cluster.tools.bench.student_loops import deal_loops
 from cluster.tools.bench.submissions import Submission
 from cluster.tools.http_client import TIMEOUT_S, run_program
 from cluster.tools.load_driver import drive
@@ -24,14 +25,9 @@ BLOCK = (Verdict.TIME_LIMIT, Verdict.OK, *(Verdict.COMPILE_ERROR, Verdict.OK, Ve
 """The verdicts of consecutive submissions. A loop at the end would run on while the other cores are idle."""
 CLIENTS_PER_CORE = 4
 """Twice the slots of the two workers. With a slot for each client, no job could wait for a loop."""
-PLAIN_SHARE = 0.3
-"""The plain commands' submissions for each of the cluster's."""
-
-_MAKERS = {
-    Verdict.OK: submissions.make_hello,
-    Verdict.COMPILE_ERROR: submissions.make_compile_error,
-    Verdict.TIME_LIMIT: submissions.make_endless_loop,
-}
+CLUSTER_SHARE = 2.5
+PLAIN_SHARE = 0.5
+"""The submissions of each side, for each program and core. The defaults give 500 and 100 on two cores."""
 
 
 class Measurement(msgspec.Struct, frozen=True):
@@ -57,7 +53,13 @@ def measure(judge: Judge, count: float, clients: int, at_once: int) -> Measureme
         Unavailable: a verdict is wrong or missing.
     """
     verdicts = BLOCK * math.ceil(count / len(BLOCK))
-    made = [(_MAKERS[verdict](), verdict) for verdict in verdicts]
+    loops = deal_loops()
+    makers = {
+        Verdict.OK: submissions.make_hello,
+        Verdict.COMPILE_ERROR: submissions.make_compile_error,
+        Verdict.TIME_LIMIT: lambda: submissions.make_endless_loop(next(loops)),
+    }
+    made = [(makers[verdict](), verdict) for verdict in verdicts]
 
     def send(item: tuple[Submission, Verdict]) -> None:
         submission, expected = item
@@ -82,7 +84,9 @@ def describe_method(comparison: Comparison) -> str:
         f"With loops and compile errors, both sides have {CLIENTS_PER_CORE} clients for each core, so "
         f"submissions wait, and their times include that. There is one round: {comparison.cluster.count} "
         f"submissions for the cluster, and {comparison.plain.count} for the commands that were fastest for "
-        f"hello world. Each loop is ended after {CPU_LIMIT_S} s of CPU time, the default limit. Plain `java` "
-        "gets it from `prlimit`, which also counts the JVM's start, and the compilation in `java Main.java`. "
+        "hello world. The loops are of seven kinds that beginners write, and the cluster can prove four of "
+        f"five endless. The others end after {CPU_LIMIT_S} s of CPU time, the default limit. Plain `java` "
+        "gets that limit from `prlimit`, which also counts the JVM's start, and the compilation in "
+        "`java Main.java`. "
         f"The cluster's queue timeout is {TIMEOUT_S:g} s, so that it refuses nothing."
     )

@@ -82,10 +82,10 @@ def make_compile_error() -> Submission:
     return attrs.evolve(hello, source=hello.source.replace("println", "printLine"))
 
 
-def make_endless_loop() -> Submission:
-    """Return a hello-world program that computes for ever after its output."""
+def make_endless_loop(loop: str) -> Submission:
+    """Return a hello-world program with a loop of `student_loops` after its output."""
     hello = make_hello()
-    return attrs.evolve(hello, source=hello.source.replace(";", "; while (true) { }"))
+    return attrs.evolve(hello, source=hello.source.replace(";", f";{loop}"))
 
 
 def make_sorting() -> Submission:

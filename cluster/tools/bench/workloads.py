@@ -197,7 +197,9 @@ def _compare_with_mistakes(gateway: str, jdk: Jdk, commands: str, programs: int)
     clients = mistakes.CLIENTS_PER_CORE * CORES
     theirs = mistakes.measure(judge, count * mistakes.PLAIN_SHARE, clients, CORES)
     measure_rate(partial(send_submission, gateway), submissions.make_hello, programs, CLIENTS)  # warm-up
-    ours = mistakes.measure(partial(mistakes.judge_on_cluster, gateway), count, clients, clients)
+    ours = mistakes.measure(
+        partial(mistakes.judge_on_cluster, gateway), count * mistakes.CLUSTER_SHARE, clients, clients
+    )
     return mistakes.Comparison(ours, theirs, commands)
 
 

@@ -9,6 +9,7 @@ import pytest
 from cluster.errors import ConfigError
 from cluster.teaching.rehearsal.material import Material, Mistake
 from cluster.teaching.rehearsal.scenes import KEYS_PER_MINUTE, Plan, deal_mistakes, plan_keystrokes
+from cluster.tools.bench.student_loops import deal_loops
 
 SOURCE = """class A extends B { // void comment() {
     public A(int x) { super(x); }
@@ -20,9 +21,9 @@ MATERIAL = Material({"A.java": SOURCE.replace("@", "")})
 
 
 def test_a_loop_begins_each_method_and_nothing_else():
-    assert MATERIAL.make_submission(Mistake.LOOP)["A.java"].startswith(
-        SOURCE.replace("@", Mistake.LOOP.value)
-    )
+    material = Material(MATERIAL.sources)
+    for loop in islice(deal_loops(), 7):
+        assert material.make_submission(Mistake.LOOP)["A.java"].startswith(SOURCE.replace("@", loop))
 
 
 def test_no_two_programs_are_equal():

@@ -8,11 +8,12 @@ import pytest
 from cluster.errors import Unavailable
 from cluster.tools import load_driver
 from cluster.tools.bench import mistakes
+from cluster.tools.bench.student_loops import UNPROVABLE
 from cluster.wire.jobs import Verdict
 
 
 def read_verdict(submission):
-    if "while (true)" in submission.source:
+    if "loop" in submission.source:
         return Verdict.TIME_LIMIT
     return Verdict.OK if "println" in submission.source else Verdict.COMPILE_ERROR
 
@@ -21,6 +22,7 @@ def test_submissions_differ_and_have_the_stated_shares_at_any_count():
     verdicts = {}
     mistakes.measure(lambda one: verdicts.setdefault(one.source, read_verdict(one)), 81, 4, 2)
     assert Counter(verdicts.values()) == {Verdict.OK: 65, Verdict.COMPILE_ERROR: 30, Verdict.TIME_LIMIT: 5}
+    assert sum(UNPROVABLE in source for source in verdicts) == 1
 
 
 def test_rate_counts_all_submissions_and_p95_only_the_right_ones(monkeypatch):
