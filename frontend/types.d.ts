@@ -21,7 +21,14 @@ interface Project {
   /** Only if the project came from a folder or an archive. */
   layout?: Layout;
   /** The files that can be restored, the latest last. No link, download or request has them. */
-  deleted?: ProjectFile[];
+  deleted?: FileVersion[];
+  /** Only for a replaced project: when that happened, in milliseconds; 0 if unknown. */
+  time?: number;
+}
+
+/** A file as it was until something replaced or removed it. */
+interface FileVersion extends ProjectFile {
+  time?: number;
 }
 
 /** A project in the playground's list. */

@@ -83,6 +83,7 @@ def test_edits_are_found_at_each_address_of_a_page_but_not_on_another_page(brows
         localStorage[key.replace(':/?', ':/index.html?')] = localStorage[key].replace('Edited', 'Before')""")
     assert read_code(f"/?{body}") == "class Edited { }"
     page.click("Earlier")
+    page.click("Restore replaced code")
     assert page.code() == "class Before { }", "release 0.10.0 stored a version for each address"
     page.script("localStorage.clear()")
 

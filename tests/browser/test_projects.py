@@ -123,7 +123,7 @@ def test_a_double_click_deletes_one_file_which_can_be_restored_later_and_is_in_n
     page.paste("public class A { int newer; }")
     page.until(lambda: page.tabs() == ["A.java"], "the file is named after its class")
     for name, code in (("B", "class B { }"), ("A", "class A { }"), ("A", "public class A { int newer; }")):
-        page.click("Deleted")
+        page.click("Versions")
         page.click(f"Restore {name}.java")
         assert page.code() == code
     assert page.tabs() == ["A.java", "B.java"]
@@ -297,7 +297,7 @@ def test_a_file_is_opened_in_its_encoding_and_windows_1252_with_a_warning(page: 
     page.get("#pick-files").send_keys(str(file))
     page.wait_for("#notice.warning", "Ünï.java is not UTF-8, and was read as Windows-1252")
     assert (page.tabs(), page.code()) == (["Hello.java", "Ünï.java"], "// one\n// zwölf\n")
-    page.click("Deleted")
+    page.click("Versions")
     page.click("Restore Ünï.java")
     assert page.code().startswith("// utf-16")
 
@@ -367,7 +367,7 @@ def test_a_folder_is_opened_run_downloaded_and_opened_again(page: Playground, tm
         System.out.print(App.class.getResourceAsStream("/data.bin").read()); } }"""
     files = {
         "src/main/java/app/App.java": source.encode(),
-        "notes.txt": b"\xef\xbb\xbfone\r\ntwo",
+        "notes.txt": b"one\r\ntwo",
         "pom.xml": b"<project/>",
         "src/main/resources/data.bin": b"\xff\0",
     }

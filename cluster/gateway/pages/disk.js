@@ -13,7 +13,7 @@ import {
   isSource,
   stemOf,
 } from "./project.js";
-import { decodeText, formatSize, fromBase64, keepBytes, listNames } from "./text.js";
+import { decodeText, formatSize, keepBytes, listNames } from "./text.js";
 
 /** @typedef {{name: string, file: Blob}} Chosen */
 /** @typedef {{sizes: Map<string, number>, read: (names: string[]) => Promise<Map<string, Uint8Array>>}} Listing */
@@ -73,7 +73,9 @@ export function convertData(added, present) {
   if (sources.some(({ text, base64 = "" }) => OTHER_ENCODING.test(text || atob(base64))))
     return { files: added, converted };
   const files = added.map((file) => {
-    const decoded = file.base64 && TEXT_DATA.test(file.name) && decodeText(fromBase64(file.base64));
+    // Excel starts UTF-8 with a byte order mark, which a Scanner would take for a part of the first value.
+    if (TEXT_DATA.test(file.name) && file.text.startsWith("\ufeff")) return { ...file, text: file.text.slice(1) };
+    const decoded = file.base64 && TEXT_DATA.test(file.name) && decodeText(bytesOf(file));
     if (!decoded || decoded.text.includes("\0")) return file;
     if (decoded.converted) converted.push(file.name);
     return { name: file.name, text: decoded.text };

@@ -3,6 +3,7 @@
 import { addAnnouncer } from "./announcer.js";
 import { requireBrowser } from "./browser.js";
 import { drawSizeMenu } from "./code-size.js";
+import { menu } from "./dialogs.js";
 import { button, el } from "./dom.js";
 import { parseLink } from "./exercise-link.js";
 import { Gateway, OWN_URL } from "./gateway.js";
@@ -175,15 +176,10 @@ class JavaPlayground extends HTMLElement {
         },
       );
     // Reset and other tabs displace versions.
-    const earlier = button(
-      { class: "plain", hidden: !playground.canRestore },
-      () => playground.restore(),
-      "Earlier",
-    );
-    earlier.title = "Show an earlier version of your code";
-    playground.workspace.addEventListener("change", () =>
-      earlier.toggleAttribute("hidden", !playground.canRestore),
-    );
+    const earlier = menu("Earlier", () => playground.listReplaced());
+    const offerEarlier = () => earlier.toggleAttribute("hidden", !playground.listReplaced().length);
+    offerEarlier();
+    playground.workspace.addEventListener("change", offerEarlier);
     playground.toolbar.append(
       el("span", { class: "gap" }),
       drawSizeMenu(parent),

@@ -17,16 +17,18 @@ import { $, button, el, icon } from "./dom.js";
 import { BLANK, EXAMPLES } from "./examples.js";
 import { Gateway, OWN_URL } from "./gateway.js";
 import { IS_FRAMED, offerOwnTab, openTab, setUpHeader } from "./header.js";
+import { hasEntryPoint } from "./java-text.js";
 import { chooseJdk, isStrayJar } from "./layout.js";
 import { mount } from "./mount.js";
 import { Playground } from "./playground.js";
-import { baseName, measureFiles, nameProject, parseProject } from "./project.js";
+import { baseName, isSource, measureFiles, nameProject, parseProject } from "./project.js";
 import { showProjects } from "./project-dialog.js";
 import { ProjectList } from "./project-list.js";
 import { fromFragment, PREFIX, toFragment } from "./share.js";
 import { fitsWithSilence, silence } from "./silence.js";
 import { addHeightSplitter } from "./splitter.js";
 import { count, decodeText, listNames, messageOf } from "./text.js";
+import { keepVersions } from "./versions.js";
 
 requireBrowser();
 const gateway = new Gateway(OWN_URL);
@@ -81,8 +83,9 @@ function listWarnings({ files, layout, converted, malformed, substituted }) {
 function showOpened(opened) {
   const { files, layout, release, skipped } = opened;
   const { project } = playground;
-  const fresh =
-    layout || (!playground.modified && !assigned && files.some(({ name }) => name.endsWith(".java")));
+  // A program replaces an unedited example, while a class without `main` joins it.
+  const isProgram = files.some((file) => isSource(file) && hasEntryPoint(file.text));
+  const fresh = layout || (isProgram && !playground.modified && !assigned);
   const kept = fresh ? [] : project.files.filter((file) => !files.some(({ name }) => name === file.name));
   const locked = !fresh && project.files.find((file) => file.access && !kept.includes(file));
   if (locked) throw new Error(`${locked.name} belongs to the exercise, and can't be replaced`);
@@ -93,21 +96,21 @@ function showOpened(opened) {
   const java = jdk ?? (release && !tooOld && Number(project.java) < release ? "" : project.java);
   const warnings = listWarnings(opened);
   if (tooOld) warnings.push(`The project is for Java ${release}, which this server lacks.`);
-  const displaced = fresh ? [] : project.files.filter((file) => !kept.includes(file));
+  const merged = fresh ? null : parseProject({ ...project, files: [...kept, ...files], active: files[0].name });
+  const displaced = merged ? keepVersions(merged, project.files) : [];
   const text = [
     `Opened ${count(files.length, "file")}${jdk ? ` for Java ${jdk}` : ""}.`,
     skipped.length &&
       `Skipped ${count(skipped.length, "hidden, generated or unused file")} (${skipped[0]}${skipped.length > 1 ? ", …" : ""}).`,
     ...warnings,
     displaced.length &&
-      `The earlier ${listNames(displaced.map(({ name }) => name))} ${displaced.length > 1 ? "are" : "is"} under Deleted.`,
+      `The earlier ${listNames(displaced.map(({ name }) => name))} ${displaced.length > 1 ? "are" : "is"} under Versions.`,
   ]
     .filter(Boolean)
     .join(" ");
   const warning = warnings.length > 0;
-  if (fresh) return openProject(parseProject({ files, layout, java }), { text, warning });
-  const deleted = [...(project.deleted ?? []), ...displaced];
-  workspace.load(parseProject({ ...project, files: [...kept, ...files], active: files[0].name, deleted }));
+  if (!merged) return openProject(parseProject({ files, layout, java }), { text, warning });
+  workspace.load(merged);
   playground.save();
   if (warning || displaced.length) playground.announce(text, { warning });
 }
@@ -290,8 +293,16 @@ saved.addEventListener("outdated", (event) => {
   // An unsaved edit of this tab becomes a further version.
   if (!saved.current || !saved.isUnchanged(playground.project, saved.current)) return;
   saved.current = entry;
-  if (!saved.isUnchanged(playground.project, entry)) playground.show(structuredClone(entry.project));
+  if (saved.isUnchanged(playground.project, entry)) return;
+  playground.follow(structuredClone(entry.project));
+  playground.announce("Another browser tab has changed this project. Versions has the earlier text.");
 });
+saved.addEventListener("removed", () =>
+  playground.announce("Another browser tab has deleted this project.", {
+    warning: true,
+    action: ["Keep it", () => playground.show(playground.project)],
+  }),
+);
 playground.runner.addEventListener("state", () => {
   if (!runtimes?.runtimes.length && !playground.runner.running) loadRuntimes(); // the cluster was still starting
 });

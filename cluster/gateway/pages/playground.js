@@ -7,6 +7,7 @@ import { Runner } from "./runner.js";
 import { SavedProjects } from "./saved.js";
 import { splitter } from "./splitter.js";
 import { messageOf } from "./text.js";
+import { labelVersion } from "./versions.js";
 import { Workspace } from "./workspace.js";
 
 const SAVE_DELAY_MS = 300;
@@ -108,8 +109,12 @@ export class Playground {
     );
   }
 
-  get canRestore() {
-    return Boolean(this.#versions?.replaced(this.project).length);
+  /** List a menu's items for the projects that `replace` has displaced, the newest first.
+   * @returns {[string, () => void][]} */
+  listReplaced() {
+    return (this.#versions?.replaced(this.project) ?? [])
+      .toReversed()
+      .map((version) => [labelVersion("replaced code", version.time), () => this.#restore(version)]);
   }
 
   /** Show a notice about the user's last action. The next edit or run removes it, unless it is made
@@ -125,9 +130,10 @@ export class Playground {
     if (this.#announced?.isConnected && !this.#announced.matches(".lasting")) this.notice.clear();
   }
 
-  /** Show another project, and keep the user's for `restore`.
+  /** Show another project, and keep the user's for `listReplaced`.
    * @type {(project: Project, text?: string) => void} */
   replace(project, text = "") {
+    const previous = this.project;
     const keep = this.modified && contentOf(project) !== contentOf(this.project);
     this.#keepOtherTab();
     const isKept =
@@ -137,20 +143,20 @@ export class Playground {
     if (!message.length) return;
     this.announce(message.join(" "), {
       error: !isKept,
-      action: keep ? ["Undo", () => this.restore()] : undefined,
+      action: keep ? ["Undo", () => this.#restore(previous)] : undefined,
     });
     if (!isKept) this.#announced?.classList.add("lasting");
   }
 
-  /** Each call brings back an older project; the current one becomes the oldest. */
-  restore() {
-    const replaced = this.#versions?.replaced(this.project) ?? [];
-    const last = replaced.pop();
-    if (!this.#versions || !last) return;
+  /** Show a replaced project again. The current one is kept in its turn.
+   * @param {Project} version */
+  #restore({ time: _time, ...version }) {
+    if (!this.#versions) return;
     const other = this.#versions.findConflict()?.other;
     const displaced = other ? [other, this.project] : [this.project];
-    this.#versions.setReplaced([...displaced.filter((project) => this.hasWork(project)), ...replaced]);
-    this.show(last);
+    const rest = this.#versions.replaced(this.project).filter((each) => contentOf(each) !== contentOf(version));
+    this.#versions.setReplaced([...rest, ...displaced.filter((project) => this.hasWork(project))]);
+    this.show(structuredClone(version));
   }
 
   /** Put a project into the editor, and save it.
@@ -158,6 +164,12 @@ export class Playground {
   show(project) {
     this.notice.clear();
     this.runner.reset();
+    this.follow(project);
+  }
+
+  /** Show a later state of the project. A program goes on running, as after an edit in this browser tab.
+   * @param {Project} project */
+  follow(project) {
     this.workspace.load(project);
     this.#showInputs();
     this.#isStored = true;
@@ -234,6 +246,7 @@ export class Playground {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = 0;
     const isStored = await this.#saved.save(this.project);
+    this.workspace.offerVersions();
     if (!isStored && this.#isStored) {
       // The warning joins an announcement, whose button may be the only way back.
       if (!this.#announced?.isConnected) this.announce("");

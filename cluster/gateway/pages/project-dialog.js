@@ -27,7 +27,8 @@ export function showProjects(playground, list, open) {
     const isCurrent = entry === list.current;
     const name = nameProject(entry);
     const facts = [
-      new Date(entry.changed).toLocaleString([], { dateStyle: "medium", timeStyle: "short" }),
+      new Date(entry.changed).toLocaleString([], { dateStyle: "medium", timeStyle: "medium" }),
+      !entry.isViewed && !playground.hasWork(entry.project) && "not edited",
       entry.isViewed && "from a link",
       entry.place !== list.place && "on another page",
       listNames(entry.project.files.map((file) => baseName(file.name))),

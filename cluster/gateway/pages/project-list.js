@@ -6,6 +6,7 @@ import { digest } from "./digest.js";
 import { listOldProjects } from "./migrations.js";
 import { contentOf, parseProject } from "./project.js";
 import { read, write } from "./storage.js";
+import { keepEarlierState } from "./versions.js";
 
 const createKey = () => crypto.getRandomValues(new Uint32Array(3)).join("-");
 
@@ -13,7 +14,8 @@ const createKey = () => crypto.getRandomValues(new Uint32Array(3)).join("-");
  * @param {Project} project */
 const identify = (project) => contentOf(project) + JSON.stringify([project.java, project.deleted ?? []]);
 
-/** Dispatches `outdated` when another browser tab has edited the open project, with the new entry. */
+/** Dispatches `outdated` when another browser tab has edited the open project, with the new entry, and `removed`
+ * when another tab has deleted it. */
 export class ProjectList extends EventTarget {
   /** A copy of the database, and what it has refused, newest first.
    * @type {ProjectEntry[]} */
@@ -24,6 +26,8 @@ export class ProjectList extends EventTarget {
   /** For each entry that the database has refused, the keys of its stored versions.
    * @type {Map<string, string[]>} */
   #refused = new Map();
+  /** The key of the entry that this tab has stored last. */
+  #ownKey = "";
   /** @type {Promise<unknown>} */
   #writing = Promise.resolve();
   /** @type {BroadcastChannel | undefined} */
@@ -54,14 +58,17 @@ export class ProjectList extends EventTarget {
     return this.current ? structuredClone(this.current.project) : null;
   }
 
-  /** Make a project the current one, and return a copy to edit. It gets an entry, unless this page has its content.
+  /** Make a project the current one, and return a copy to edit. It gets an entry, unless this page has one with
+   * its content and its name.
    * @type {(project: Project, isViewed: boolean, name?: string) => Project} */
   open(project, isViewed, name = "") {
     const own = this.entries.filter(({ place }) => place === this.place);
     const content = contentOf(project) + project.java;
+    // A link finds its project again under any name.
+    const isNamed = (/** @type {ProjectEntry} */ entry) => isViewed || entry.name === name;
     this.current =
       own.find((entry) => entry.project === project) ??
-      own.find((entry) => contentOf(entry.project) + entry.project.java === content);
+      own.find((entry) => isNamed(entry) && contentOf(entry.project) + entry.project.java === content);
     if (!this.current) this.#store(project, isViewed, name);
     return structuredClone(this.current?.project ?? project);
   }
@@ -70,7 +77,10 @@ export class ProjectList extends EventTarget {
    * @param {Project} project the current one */
   async save(project) {
     const { current } = this;
-    if (!current || this.#refused.has(current.key) || !this.isUnchanged(project, current))
+    const isEdited = current && !this.isUnchanged(project, current);
+    // The editor can undo this tab's edits. The text that they began with may be the work of another tab.
+    if (isEdited && current.key !== this.#ownKey) keepEarlierState(project, current.project);
+    if (!current || this.#refused.has(current.key) || isEdited)
       this.#store(project, false, current?.name ?? "");
     const { id, key } = /** @type {ProjectEntry} */ (this.current);
     write("sessionStorage", `javacluster:open${this.place}`, id);
@@ -102,6 +112,7 @@ export class ProjectList extends EventTarget {
     const fields = { id: current?.id ?? createKey(), key: createKey(), place, name, isViewed };
     // A link stores two projects within a millisecond, and the database does not keep their order.
     const changed = Math.max(Date.now(), (this.entries[0]?.changed ?? 0) + 1);
+    this.#ownKey = fields.key;
     this.current = { ...fields, changed, project: structuredClone(project) };
     this.#change({ removed: current ? [current.key] : [], added: [this.current] });
   }
@@ -139,8 +150,9 @@ export class ProjectList extends EventTarget {
   /** @param {ProjectChange} change that another tab has made */
   #follow(change) {
     this.#apply(change);
+    if (!change.removed.includes(this.current?.key ?? "")) return;
     const next = change.added.find(({ id }) => id === this.current?.id);
-    if (next && change.removed.includes(this.current?.key ?? ""))
-      this.dispatchEvent(new CustomEvent("outdated", { detail: next }));
+    if (!next) this.current = undefined;
+    this.dispatchEvent(new CustomEvent(next ? "outdated" : "removed", { detail: next }));
   }
 }

@@ -53,6 +53,9 @@ const parseFile = ({ name, text, base64, access }) => ({
   ...(["readonly", "hidden"].includes(access) && { access }),
 });
 
+/** @type {(value: any) => FileVersion} */
+const parseVersion = (value) => ({ ...parseFile(value), time: Number(value.time) || 0 });
+
 /** Validate a stored or shared project.
  * @type {(value: any) => Project} */
 export function parseProject(value) {
@@ -71,7 +74,7 @@ export function parseProject(value) {
     stdin: String(value.stdin ?? ""),
     java: String(value.java ?? "").match(/^[0-9]{1,3}$/)?.[0] ?? "",
     ...(value.layout && { layout: makeLayout(value.layout) }),
-    ...(value.deleted && { deleted: value.deleted.map(parseFile) }),
+    ...(value.deleted && { deleted: value.deleted.map(parseVersion) }),
   };
 }
 

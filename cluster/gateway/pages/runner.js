@@ -392,7 +392,10 @@ export class Runner extends EventTarget {
     const start = text.lastIndexOf('Exception in thread "');
     if (start < 0 || this.#workspace.revision !== this.#revision || this.element.matches(".trace")) return;
     // The console has looked up each of its lines.
-    const lines = text.slice(start).split(/(?<=\n)/);
+    const trace = text.slice(start);
+    // The first frames of this error are the callers that have made a class start its static initialiser.
+    const cause = /^.*ExceptionInInitializerError/.test(trace) ? trace.indexOf("Caused by: ") : 0;
+    const lines = trace.slice(Math.max(cause, 0)).split(/(?<=\n)/);
     const found = lines.map((line) => this.#references.get(line)).find(Boolean);
     if (!found) return;
     const { file, line } = found;
@@ -474,7 +477,7 @@ export class Runner extends EventTarget {
       this.#setStatus("Waiting for input", "waiting");
       this.#expand(true);
       this.#showInput(true);
-      this.#console.input.placeholder = "type here, then press Enter";
+      this.#console.input.placeholder = matchMedia("(max-width: 600px)").matches ? "type here" : "type here, then press Enter";
       this.#console.draw();
       this.#announce(this.#console.tail, "Waiting for input.");
       if (this.#mayTakeFocus() && !this.#windows?.inUse) this.#console.input.focus();

@@ -14,6 +14,9 @@ function decode(text, parse) {
   }
 }
 
+/** @type {(value: any) => Project} */
+const parseReplaced = (value) => ({ ...parseProject(value), time: Number(value.time) || 0 });
+
 export class SavedProjects {
   #key;
   /** The replaced projects while they do not fit into the storage.
@@ -49,8 +52,12 @@ export class SavedProjects {
   /** Return whether the project will outlast the browser tab.
    * @param {Project} project */
   save(project) {
-    const text = JSON.stringify(project);
-    const isStored = write("localStorage", this.#key, text);
+    let text = JSON.stringify(project);
+    let isStored = write("localStorage", this.#key, text);
+    if (!isStored && project.deleted?.length) {
+      text = JSON.stringify({ ...project, deleted: undefined }); // versions never take the room of current text
+      isStored = write("localStorage", this.#key, text);
+    }
     // The tab's copy is read first, so it must not be older.
     if (!write("sessionStorage", this.#key, text)) write("sessionStorage", this.#key, null);
     this.#own = read("localStorage", this.#key);
@@ -62,7 +69,7 @@ export class SavedProjects {
   replaced(current) {
     const text = read("localStorage", `${this.#key}:replaced`);
     /** @type {Project[]} */
-    const all = this.#unsaved ?? decode(text, (list) => list.map(parseProject)) ?? [];
+    const all = this.#unsaved ?? decode(text, (list) => list.map(parseReplaced)) ?? [];
     const content = contentOf(current);
     return all.filter((project) => contentOf(project) !== content);
   }
@@ -70,7 +77,7 @@ export class SavedProjects {
   /** Store the projects, and return whether the last one is stored. While they do not fit, the largest is left out.
    * @param {Project[]} projects */
   setReplaced(projects) {
-    const kept = structuredClone(projects.slice(-REPLACED_MAX));
+    const kept = structuredClone(projects.slice(-REPLACED_MAX).map((project) => ({ time: Date.now(), ...project })));
     const texts = kept.map((project) => JSON.stringify(project));
     const last = texts.at(-1) ?? "";
     this.#unsaved = null;

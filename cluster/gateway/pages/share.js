@@ -47,7 +47,8 @@ export async function toFragment(project, step) {
 
 /** @param {string} fragment */
 export async function fromFragment(fragment) {
-  const packed = fromBase64(fragment.slice(PREFIX.length).replaceAll("-", "+").replaceAll("_", "/"));
+  const [encoded] = fragment.slice(PREFIX.length).split(/[^\w=-]/); // a sentence's punctuation may follow
+  const packed = fromBase64(encoded.replaceAll("-", "+").replaceAll("_", "/"));
   const json = await transform(new DecompressionStream("deflate-raw"), packed);
   const value = JSON.parse(new TextDecoder().decode(json));
   return { project: parseProject(value), step: value.step ? parseStep(value.step) : null };

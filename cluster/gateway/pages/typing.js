@@ -32,13 +32,16 @@ const TYPE_OVER = cm.EditorView.inputHandler.of((view, from, to, typed) => {
 export const CLOSE_BRACKETS = [TYPE_OVER, cm.closeBrackets()];
 
 /** The grammar indents these lines as if they continued a statement: a line of a comment that has no end yet,
- * a body's brace on a line of its own, and the `while` of a `do`. */
+ * a body's brace on a line of its own, and the `while` of a `do`. It also forgets to indent after `default:`. */
 export const INDENTATION = [
   cm.indentOnInput(),
   cm.EditorState.languageData.of(() => [{ indentOnInput: /^\s*while$/ }]),
   cm.indentService.of((context, pos) => {
     const { state } = context;
     if (!endsInCode(`${state.sliceDoc(0, pos)}\n`)) return context.lineIndent(pos, -1);
+    const previous = context.lineAt(pos, -1);
+    if (previous.from < context.lineAt(pos, 1).from && /^\s*default\s*:\s*$/.test(previous.text))
+      return context.lineIndent(pos, -1) + context.unit;
     const gap = context.textAfterPos(pos).match(/^\s*(?=\{|while\b)/)?.[0];
     if (gap === undefined) return undefined;
     const { name, parent } = cm.syntaxTree(state).resolveInner(pos + gap.length, 1);

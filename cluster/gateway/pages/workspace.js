@@ -4,7 +4,7 @@ import { Assistant } from "./assist.js";
 import { ask, menu } from "./dialogs.js";
 import { announce, button, download, el, icon, iconButton, redraw } from "./dom.js";
 import { drawJavaButton, isError } from "./hints.js";
-import { addImport, findIdentifier, publicTypes } from "./java-text.js";
+import { addImport, fileNameFor, findIdentifier } from "./java-text.js";
 import {
   baseName,
   bytesOf,
@@ -19,6 +19,7 @@ import {
   templateFor,
 } from "./project.js";
 import { count, formatSize, offsetOf } from "./text.js";
+import { keepVersions, labelVersion } from "./versions.js";
 
 const PROBLEMS_SHOWN = 50;
 const RENAME_DELAY_MS = 300;
@@ -76,10 +77,10 @@ export class Workspace extends EventTarget {
   });
   #renameButton = iconButton("rename", "Rename file", () => this.#rename());
   #removeButton = iconButton("remove", "Delete file", () => this.#remove());
-  #deletedMenu = menu("Deleted", () =>
+  #versionsMenu = menu("Versions", () =>
     (this.project.deleted ?? [])
       .toReversed()
-      .map((file) => [`Restore ${baseName(file.name)}`, () => this.#restore(file)]),
+      .map((version) => [labelVersion(baseName(version.name), version.time), () => this.#restore(version)]),
   );
 
   /**
@@ -100,7 +101,7 @@ export class Workspace extends EventTarget {
       "div",
       { id: "file-actions" },
       iconButton("add", "New file", () => this.createFile()),
-      this.#deletedMenu,
+      this.#versionsMenu,
       this.#renameButton,
       this.#removeButton,
     );
@@ -182,6 +183,10 @@ export class Workspace extends EventTarget {
     this.changed();
   }
 
+  offerVersions() {
+    this.#versionsMenu.hidden = !this.project.deleted?.length;
+  }
+
   updateNames() {
     if (followClassNames(this.project.files)) this.#show(this.#file);
   }
@@ -251,7 +256,7 @@ export class Workspace extends EventTarget {
     const others = this.project.files.filter((other) => other !== file);
     const name = await ask(this.element, {
       title: "Rename file",
-      text: "Its public class is renamed too. Other files stay as they are.",
+      text: "Its class is renamed too. Other files stay as they are.",
       label: "Name",
       value: file.name,
       confirm: "Rename",
@@ -263,7 +268,7 @@ export class Workspace extends EventTarget {
     if (name === null) return;
     const old = stemOf(file.name);
     file.name = withExtension(name);
-    if (isSource(file) && publicTypes(file.text).includes(old)) {
+    if (isSource(file) && fileNameFor(file.text, "") === `${old}.java`) {
       const insert = stemOf(file.name);
       this.#editor.edit(
         findIdentifier(file.text, old).map((from) => ({ from, to: from + old.length, insert })),
@@ -279,31 +284,32 @@ export class Workspace extends EventTarget {
     const index = project.files.indexOf(file);
     const tab = this.#visible.indexOf(file);
     project.files.splice(index, 1);
-    project.deleted = [...(project.deleted ?? []), file];
+    const [version] = keepVersions(project, [file]);
     this.#show(this.#visible[Math.max(0, tab - 1)]);
     this.focus();
     this.changed();
-    this.#notice.show(`${file.name} was deleted.`, { action: ["Undo", () => this.#restore(file, index)] });
+    this.#notice.show(`${file.name} was deleted.`, { action: ["Undo", () => this.#restore(version, index)] });
   }
 
-  /** A file that has its name meanwhile takes its place among the deleted ones.
-   * @param {ProjectFile} file */
-  #restore(file, index = this.project.files.length) {
+  /** A file that has its name meanwhile becomes a version in turn.
+   * @param {FileVersion} version */
+  #restore(version, index = this.project.files.length) {
     const { files, deleted = [] } = this.project;
-    if (!deleted.includes(file)) return;
+    if (!deleted.includes(version)) return;
+    const { time: _time, ...file } = version;
     const other = files.find(({ name }) => name === file.name);
     if (other ? other.access : files.length >= FILES_MAX) {
       const cause = other ? "a locked file has its name" : `a project has at most ${FILES_MAX} files`;
       this.#notice.show(`${file.name} can't be restored: ${cause}.`, { error: true });
       return;
     }
-    deleted.splice(deleted.indexOf(file), 1);
-    if (other) deleted.push(...files.splice(files.indexOf(other), 1, file));
+    deleted.splice(deleted.indexOf(version), 1);
+    if (other) keepVersions(this.project, files.splice(files.indexOf(other), 1, file));
     else files.splice(index, 0, file);
     this.#show(file);
     this.focus();
     this.changed();
-    if (other) this.#notice.show(`The other ${file.name} is under Deleted now.`);
+    if (other) this.#notice.show(`The other ${file.name} is under Versions now.`);
     else this.#notice.clear();
   }
 
@@ -371,7 +377,7 @@ export class Workspace extends EventTarget {
     this.#tabs.replaceChildren(...tabs);
     if (focused) tabs[files.indexOf(this.#file)].focus();
     const locked = Boolean(this.#file.access);
-    this.#deletedMenu.hidden = !this.project.deleted?.length;
+    this.offerVersions();
     this.#renameButton.disabled = locked;
     this.#removeButton.disabled = locked || files.length === 1;
     this.element.classList.toggle("single", !locked && files.length === 1);

@@ -3,6 +3,7 @@
 import { checkSize, decodeFile } from "./disk.js";
 import { measureFiles, parseProject } from "./project.js";
 import { fromBase64, listNames } from "./text.js";
+import { keepVersions } from "./versions.js";
 
 /** Throws if the project can't take all of the files. An exercise's drafts hold only text.
  * @type {(files: ProjectFile[], written: ReturnedFile[], isExercise: boolean) => ProjectFile[]} */
@@ -24,18 +25,19 @@ function mergeFiles(files, written, isExercise) {
 /** @type {(playground: import("./playground.js").Playground, ...added: Parameters<FileAdder>) => void} */
 export function addWrittenFiles(playground, written, mark) {
   const { project, workspace } = playground;
-  const before = project.files;
+  const { files: before, deleted } = project;
   project.files = mergeFiles(before, written, workspace.restricted);
+  const replaced = keepVersions(project, before).map(({ name }) => name);
   workspace.load(project);
   mark(true);
   // The next edit removes the announcement, so its action can't undo other work.
   const undo = () => {
     project.files = before;
+    project.deleted = deleted;
     workspace.load(project);
     mark(false);
   };
   const names = written.map(({ name }) => name);
-  const replaced = names.filter((name) => before.some((file) => file.name === name));
-  const replacement = replaced.length ? ` This replaced the earlier ${listNames(replaced)}.` : "";
+  const replacement = replaced.length ? ` This replaced the earlier ${listNames(replaced)}, which stays under Versions.` : "";
   playground.announce(`Added ${listNames(names)} to the project.${replacement}`, { action: ["Undo", undo] });
 }
