@@ -476,6 +476,7 @@ class _RunKeywords(Asked, frozen=True, kw_only=True):
     seed: Annotated[float, Meta(ge=0, le=SEED_MAX, multiple_of=1)] | UnsetType = UNSET
     display: Display | UnsetType = UNSET
     watch_files: bool = False
+    check_loops: bool = True
 
 
 class RunRequest(_RunKeywords, frozen=True):
@@ -497,6 +498,8 @@ class RunRequest(_RunKeywords, frozen=True):
         stop: end the job after the first test that fails.
         share_jvm: `false` gives each test a JVM of its own. By default, fast tests share one where that
             is not expected to change a result.
+        check_loops: `false` lets each endless loop run until a limit ends it. By default, a loop that is
+            proved to be endless ends at once, with `time_limit` and an explanation.
         unit_tests: JUnit tests to run instead of an entry point; `true` for those among the program's files.
         limits: limits of each run.
         java: the JDK, and options of its compiler and its JVM.

@@ -159,6 +159,7 @@ class ProgramParts(TypedDict, total=False):
     seed: int
     display: Display | Literal["none", "console", "windows", "auto"]
     watch_files: bool
+    check_loops: bool
     tenant: str
     label: str
     callback: str

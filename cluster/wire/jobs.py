@@ -106,6 +106,8 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
         display: where dialogs and windows appear.
         live_windows: the client of an interactive job shows the windows, and sends their events.
         watches_files: the result lists the files that the runs have used.
+        checks_loops: a loop that is proved to be endless ends its run at once. A worker of the last release
+            ignores this, and lets the loop reach its time limit.
     """
 
     assertions: bool = False
@@ -128,6 +130,7 @@ class Options(msgspec.Struct, frozen=True, omit_defaults=True):
     display: Display = Display.NONE
     live_windows: bool = False
     watches_files: bool = False
+    checks_loops: bool = False
     prefers_run: bool = False
 
 
@@ -496,7 +499,8 @@ class Run(msgspec.Struct, frozen=True):
     Attributes:
         verdict: how the run ended.
         detail: which limit was exceeded (`wall`, `cpu`, `heap`, `metaspace`, `direct`, `native`, `threads`,
-            `stdout`, `stderr`, `value`), `still` for a finished picture at the wall time limit, or empty.
+            `stdout`, `stderr`, `value`), `still` for a finished picture at the wall time limit, `loop` for a
+            loop that was proved to be endless, or empty.
         message: one line for people: the first line of the exception, or the limit that was exceeded.
         value: what `run()` returned, as UTF-8 with unpaired surrogates as `?`; None when it returned null
             or when the entry is `main`.

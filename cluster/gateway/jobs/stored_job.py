@@ -117,9 +117,9 @@ def digest_of(program: Program) -> str:
     """Return a hash of a program, from which the id of a job with a key is made.
 
     Stored keys have these hashes, so none may change. A new field counts only where it differs from its
-    default. `assertions_off` does not count, and `return_files.optional` only if it is set.
+    default. `assertions_off` and `checks_loops` do not count, and `return_files.optional` only if it is set.
     """
-    options = msgspec.structs.replace(program.options, assertions_off=False)
+    options = msgspec.structs.replace(program.options, assertions_off=False, checks_loops=False)
     program = msgspec.structs.replace(program, options=options)
     fields = {name: getattr(program, name) for name in _FIRST_FIELDS}
     for name, default in _NEWER_FIELDS:

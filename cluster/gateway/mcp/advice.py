@@ -95,8 +95,6 @@ def advise_on_errors(result: ProgramResult) -> str:
     if result.hints:
         return format_hint(result.hints[0])
     codes = {error.code for error in list_errors(result)}
-    if any("preview" in code.split(".") for code in codes):
-        return "Pass `preview`: true, or a newer JDK as `java`."
     return _LIBRARY_REMEDY if "compiler.err.doesnt.exist" in codes else ""
 
 
@@ -125,6 +123,8 @@ def format_hint(hint: Hint) -> str:
         return f"{hint.message} To use Java {java}, pass `java`: {java}."
     if hint.code in {hints.SEVERAL_MAINS, hints.OTHER_MAIN}:
         return f"{hint.message} To choose, pass `main_class`."
+    if hint.code == hints.PREVIEW_FEATURE:
+        return f"{hint.message} Pass `preview`: true, or a newer JDK as `java`."
     if hint.code == hints.NEWER_JAVA:
         used = hint.parameters["used"]
         return f"{hint.message} This cluster has no such JDK: use Java {used} features only."

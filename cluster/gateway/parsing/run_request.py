@@ -132,6 +132,9 @@ def program_of(request: RunRequest, default: Limits, maximum: Limits, source_byt
     options = options_of(request.java, request.libraries, request.limits, maximum)
     if request.seed is not UNSET:
         options = msgspec.structs.replace(options, seed=int(request.seed))
+    # An interactor may accept a program's output while that program is still printing.
+    if request.check_loops and request.interactor is UNSET:
+        options = msgspec.structs.replace(options, checks_loops=True)
     if request.watch_files:
         options = msgspec.structs.replace(options, watches_files=True)
     if request.uses is not UNSET:

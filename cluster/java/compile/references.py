@@ -25,9 +25,14 @@ TEXT_MAX = 512
 JDK_PACKAGES = tuple(
     b"%b/" % name
     for name in b"""java javax jdk sun com/sun com/oracle netscape org/graalvm org/ietf org/jcp org/w3c
-        org/xml javacluster/internal javacluster/stubs""".split()
+        org/xml javacluster/internal javacluster/loops javacluster/stubs""".split()
 )
 """Packages in which the JDK's class, or ours, is loaded even if the program has one of the same name."""
+LOOP_WATCH = b"javacluster/loops/LoopWatch"
+"""The class that the compiler's checks of loops use. These uses are not the program's, and are left out.
+
+A source can name this class only by declaring it, and then gets no access to the real one (`loop_checks.py`).
+"""
 CLASS_DESCRIPTOR = re.compile(rb"\[*L([\w$]+/[\w$/]+);")
 """Also the only trace of an annotation, such as JUnit's `@Timeout`."""
 
@@ -48,6 +53,8 @@ _LOAD = rb"(?:[\x2a-\x2d]|\x19.)"
 _SUPPRESS = _STORE + _LOAD + _LOAD + rb"\xb6.." + _LOAD + rb"\xbf"
 _CLOSE = _STORE + rb"(?:" + _LOAD + rb"\xc6..)?" + _LOAD + rb"(?:\xb6..|\xb9....)\xa7.." + _SUPPRESS
 _WRAP = _STORE + rb"\xbb..\x59" + _LOAD + rb"\xb6.." + _LOAD + rb"\xb7..\xbf"
+_SWITCH_OFF = re.compile(_STORE + rb"\x04\xb3(..)", re.DOTALL)
+"""Bytecode of the handler in a loop's check, which sets a field of `LOOP_WATCH` to true."""
 _RETHROWS = re.compile(b"|".join((_SUPPRESS, _CLOSE, _WRAP)), re.DOTALL)
 """Bytecode of the `Throwable` handlers that javac generates, all of which end in `athrow`: two for
 try-with-resources (JLS 14.20.3.1), and one that wraps a record pattern's failure in `MatchException`."""
@@ -129,9 +136,13 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, References]:
     found = References(classes[this], set(), set(classes.values()), set(), set(), set(texts.values()))
     if superclass and not flags & INTERFACE:
         found = attrs.evolve(found, superclass=classes[superclass])
-    for owner, signature in pool.members.values():
+    of_watch = set()
+    for index, (owner, signature) in pool.members.items():
         name, descriptor = pool.signatures[signature]
-        found.members.add((classes[owner], b"%b:%b" % (texts[name], texts[descriptor])))
+        if classes[owner] == LOOP_WATCH:
+            of_watch.add(index.to_bytes(2))
+        else:
+            found.members.add((classes[owner], b"%b:%b" % (texts[name], texts[descriptor])))
         if cursor.pauses():
             yield
     if superclass:
@@ -142,7 +153,7 @@ def _read(cursor: ByteCursor, pool: Pool) -> Generator[None, None, References]:
             yield
     for _table in ("fields", "methods"):
         for _ in range(cursor.u2()):
-            yield from _read_handlers(cursor, texts, classes, found)
+            yield from _read_handlers(cursor, texts, classes, of_watch, found)
     for _ in range(cursor.u2()):
         attribute = texts[cursor.u2()]
         body = ByteCursor(cursor.take(cursor.u4()))
@@ -195,9 +206,16 @@ def _read_values(
 
 
 def _read_handlers(
-    cursor: ByteCursor, texts: dict[int, bytes], classes: dict[int, bytes], found: References
+    cursor: ByteCursor,
+    texts: dict[int, bytes],
+    classes: dict[int, bytes],
+    of_watch: set[bytes],
+    found: References,
 ) -> Generator[None, None, None]:
-    """Read one field or method, and add its exception handlers to `found` (JVMS 4.7.3)."""
+    """Read one field or method, and add its exception handlers to `found` (JVMS 4.7.3).
+
+    `of_watch` has the operands that refer to a member of `LOOP_WATCH`.
+    """
     flags, member, descriptor = struct.unpack(">HHH", cursor.take(6))
     signature = b"%b:%b" % (texts[member], texts[descriptor])
     found.declared.add(signature)
@@ -218,7 +236,9 @@ def _read_handlers(
         body.take(4)
         code = body.take(body.u4())
         for handler, exception in struct.iter_unpack(">4xHH", body.take(8 * body.u2())):
-            if exception and not _RETHROWS.match(code, handler):
+            switch_off = _SWITCH_OFF.match(code, handler)
+            is_of_check = switch_off is not None and switch_off[1] in of_watch
+            if exception and not is_of_check and not _RETHROWS.match(code, handler):
                 found.caught.add(classes[exception])
             if cursor.pauses():
                 yield

@@ -17,6 +17,7 @@ from cluster.java.judging.judge import Judge, judge_of
 from cluster.java.vm.verdict import FORGED_RECORD
 from cluster.java.windows.png import inflate_rows, parse_png
 from cluster.java.windows.toolkit import provide_screen
+from cluster.wire.endless_loops import LOOP_DETAIL
 from cluster.wire.jobs import Compilation, JobResult, Run, Source, Stream, TestCase, Verdict
 
 _INLINE_PARSE_MAX = 16 * 1024
@@ -60,7 +61,7 @@ async def _run_tests(work: JobRun, judge: Judge, tests: SharedRuns) -> tuple[lis
             break
         if tests.should_return(number):
             return runs, len(runs)
-        if runs and runs[-1].verdict is Verdict.TIME_LIMIT:
+        if runs and runs[-1].verdict is Verdict.TIME_LIMIT and runs[-1].detail != LOOP_DETAIL:
             await tests.close()
             await work.yield_slot(JobResult(Verdict.OK, runs=tuple(runs)))
         case = cases[number] if number < len(cases) else TestCase()

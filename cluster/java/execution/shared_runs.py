@@ -40,6 +40,7 @@ from cluster.java.judging.judge import Judge
 from cluster.java.vm.pool_key import PoolKey
 from cluster.java.vm.shared_jvm import STREAM_BYTES_MAX, Allowance, SharedJvm
 from cluster.java.windows.usage import DisplayMode
+from cluster.wire.endless_loops import LOOP_DETAIL
 from cluster.wire.jobs import SHARED_TESTS_MIN, Input, Run, Sharing, TestCase, Verdict, allows_sharing
 
 JVM_CPU_S = 0.1
@@ -118,6 +119,8 @@ class SharedRuns:
         return run
 
     def _is_confirmed(self, run: Run) -> bool:
+        if run.detail == LOOP_DETAIL:
+            return True
         return run.verdict is Verdict.WRONG_ANSWER and self._is_failure_confirmed
 
     async def _run_shared(self, number: int, given: Input) -> Run | None:

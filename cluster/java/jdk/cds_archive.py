@@ -23,6 +23,7 @@ from cluster.java.jdk.find import Jdk
 from cluster.java.jdk.harness import LAUNCHER, LIBRARIES, classes_of
 from cluster.java.jdk.training import MAIN_CLASS, SHAPES
 from cluster.java.vm.flags import archive_flags
+from cluster.java.vm.loop_checks import LOOPS_ORDER
 from cluster.java.vm.output import make_marker
 from cluster.java.vm.protocol import NONCE_BYTES, WARM_ORDER, encode_task
 from cluster.limits import MIB
@@ -120,7 +121,8 @@ def _train(jdk: Jdk, work: Path) -> Training | None:
         marker=make_marker(),
         stdin=b"",
     )
-    return Training((f"-D{LIBRARIES}={work / 'libraries'}",), WARM_ORDER * STEPS + task) if compiled else None
+    orders = WARM_ORDER * STEPS + LOOPS_ORDER + task
+    return Training((f"-D{LIBRARIES}={work / 'libraries'}",), orders) if compiled else None
 
 
 def _record(java: Sequence[str], training: Training, jars: Sequence[str], work: Path) -> bool:

@@ -32,6 +32,7 @@ LAUNCHER = frozenset(
     {"Constants", "Launcher", "Libraries", "Link", "Streams", "SystemProperties", "UnitTests", "Warmup"}
     | {"Guards", "HaltReport", "IdentityHashes", "LineReader", "Redirects", "Seeds", "SharedJvm"}
     | {"Fields", "FileLog", "ScreenLoader"}
+    | {"LoopExplanation", "LoopPeriod", "LoopThreads", "LoopWatch", "Loops"}
 )
 """Classes of the harness that become part of `java.base`."""
 

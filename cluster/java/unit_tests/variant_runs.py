@@ -137,7 +137,9 @@ async def _compile(work: JobRun, tests: UnitTests, number: int, changes: Sequenc
     """Return the classes of a variant, if they may share a JVM."""
     sources = {source.name: source for source in (*tests.sources, *changes)}
     own = replace(tests, sources=tuple(sources[name] for name in sorted(sources)), variants=())
-    compiled = await compiled_with_tests(work.create_helper(replace(work.program, unit_tests=own)))
+    options = replace(work.program.options, checks_loops=False)  # these runs decide no time limit
+    program = replace(work.program, unit_tests=own, options=options)
+    compiled = await compiled_with_tests(work.create_helper(program))
     if isinstance(compiled, JobResult):
         raise _Undecided(compiled.message, number)
     _, placed = compiled

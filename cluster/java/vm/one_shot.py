@@ -38,6 +38,7 @@ from cluster.java.vm.flags import (
     resident_limit,
 )
 from cluster.java.vm.input_pipe import InputPipe
+from cluster.java.vm.loop_checks import ALLOWANCE_S, LOOPS_ORDER, extend_times, has_loop_checks
 from cluster.java.vm.output import Demultiplexer, make_marker
 from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
@@ -268,6 +269,7 @@ class OneShot:
 
         # The limits, and the usage that counts against them.
         self._limits = Limits()
+        self._has_loop_checks = False
         self._usage = ProcessUsage()
         self._usage_before = ProcessUsage()
         self._cgroup_cpu_before_s = 0.0
@@ -288,6 +290,7 @@ class OneShot:
         self._outcome: LauncherRecord | None = None
         self._exit: LauncherRecord | None = None
         self._has_halted = False
+        self._proof = b""
         self._was_gc_thrashing = False
         self._dump: ThreadDump | None = None
         self._awaits_dump = False
@@ -330,6 +333,9 @@ class OneShot:
 
     def run(self, task: JvmTask, remaining_s: float, options: RunOptions | None = None) -> Deferred[Run]:
         """Run a program; never fails, and fires when all its processes are dead and reaped."""
+        self._has_loop_checks = task.options.checks_loops and has_loop_checks(task.classes)
+        if self._has_loop_checks:
+            task = attrs.evolve(task, limits=extend_times(task.limits, ALLOWANCE_S))
         self._task = task
         self._options = options or self._options
         self.wall.set_deadline(self._options.budget, remaining_s)
@@ -493,6 +499,9 @@ class OneShot:
                 self._usage = attrs.evolve(self._usage, cpu_s=max(self.jvm.cpu_s(), self._usage.cpu_s))
                 self.wall.timeouts.record_cpu(self._usage.cpu_s)
                 self._on_test_event(record.payload)
+            case RecordKind.ENDLESS_LOOP:
+                self._proof = record.payload
+                self.kill(KillCause.LOOP)
             case RecordKind.HALT:
                 self._has_halted = True
             case RecordKind.EXIT:
@@ -614,6 +623,8 @@ class OneShot:
             self._reader.allow(nonces, payload_max, reads=self._options.on_read is not None)
         else:
             self._reader.allow(nonces, _EVENT_MAX, unit_tests=True)
+        if self._has_loop_checks:
+            self._reader.allow_proof()
         if task.recording is not None:
             task.recording.restart()
             self._reader.allow_steps()
@@ -641,7 +652,7 @@ class OneShot:
             has_screen=self._options.screen is not None,
             watched=None if self._file_log is None else [*task.classes.keys() - task.supplied],
         )
-        self.jvm.write(CONTROL, opening + order)
+        self.jvm.write(CONTROL, opening + (LOOPS_ORDER if self._has_loop_checks else b"") + order)
         if self._options.screen is None:
             self.jvm.close(CONTROL)
         else:
@@ -827,6 +838,7 @@ class OneShot:
             over_cpu_limit=self._measure_cpu() > limits.cpu_s,
             out_of_memory=cgroup_usage.out_of_memory > 0,
             gc_thrashing=self._was_gc_thrashing,
+            proof=self._proof,
             is_screen_idle=self._options.screen is not None and self._options.screen.is_idle,
             is_screen_still=self._has_ended_still(),
             windows_limit="" if self._options.screen is None else self._options.screen.exceeded_limit,
@@ -843,9 +855,10 @@ class OneShot:
         stderr = self._streams[Stream.STDERR]
         dump = None if evidence.is_screen_still else self._dump
         stack = "" if dump is None else dump.format_stack(task.classes)
+        run = judge(evidence, extend_times(limits, -ALLOWANCE_S) if self._has_loop_checks else limits)
         return msgspec.structs.replace(
-            judge(evidence, limits),
-            stack=stack or msgspec.UNSET,
+            run,
+            stack=stack or run.stack,
             file_uses=msgspec.UNSET if self._file_log is None else self._file_log.list_uses(),
             windows=msgspec.UNSET if self._options.screen is None else self._options.screen.pictures,
             stdout=bytes(stdout.data),

@@ -280,7 +280,7 @@ def encode_request(number: int, sources: Sequence[Source], options: Options = DE
         _encode_texts(further.exports),
         struct.pack(">i", further.own),
         struct.pack(">i", -1) if further.submitted is None else _encode_texts(further.submitted),
-        struct.pack("?", further.protected),
+        struct.pack("??", further.protected, options.checks_loops and options.trace is None),
         _encode_texts(further.helpers),
         _encode_text(further.trusted_key),
         struct.pack(">I", len(further.forbidden)),
@@ -543,6 +543,8 @@ class RecordKind(enum.StrEnum):
     READ = "I"
     """An interactive program reads on empty input; the payload is the number of bytes read before."""
     TRACE_STEPS = "S"
+    ENDLESS_LOOP = "N"
+    """See `cluster.java.vm.loop_checks`."""
     FILE_USE = "F"
     """See `cluster.java.vm.file_log`."""
     SCREEN = "G"
@@ -604,6 +606,10 @@ class RecordReader:
         if reads:
             self._allowed_kinds |= {RecordKind.READ}
         self._payload_max = payload_max
+
+    def allow_proof(self) -> None:
+        """After `allow`, also expect the proof of an endless loop, which has no nonce."""
+        self._allowed_kinds |= {RecordKind.ENDLESS_LOOP}
 
     def allow_steps(self) -> None:
         """After `allow`, also expect the records of the tracer, which have no nonce."""

@@ -1,6 +1,7 @@
 """A JVM that runs several tests of one program in turn (`harness/launcher/SharedJvm.java`).
 
-The JVM decides only tests that end normally and stay far below their limits. Any other test ends it.
+The JVM decides only tests that end normally or in a loop that is proved to be endless, and that stay far
+below their limits. Any other test ends it.
 """
 
 from __future__ import annotations
@@ -16,10 +17,12 @@ from twisted.internet.interfaces import IReactorTime
 from cluster.errors import RemoteProtocolError
 from cluster.java.sandbox.sandbox import CHANNEL, CONTROL
 from cluster.java.vm.flags import get_main_stack_bytes
+from cluster.java.vm.loop_checks import LOOPS_ORDER, has_loop_checks, judge_proof
 from cluster.java.vm.one_shot import WATCH_S, JvmTask
 from cluster.java.vm.process import Ending, Jvm, ProcessUsage
 from cluster.java.vm.protocol import (
     NONCE_BYTES,
+    Cursor,
     RecordKind,
     RecordReader,
     decode_shared_result,
@@ -44,7 +47,8 @@ earlier test has had it compiled."""
 _REFUSED_EXIT_CODE = 2
 """The JVM's exit code for `SharedJvm.has_refused`."""
 _ALLOCATED_BYTES = 8
-"""A result begins with the number of bytes that the test has allocated."""
+"""A result begins with the number of bytes that the test has allocated, and with its proof, if any."""
+_PROOF_MAX = 8192
 _LOADER = b"javacluster.internal.SharedJvm"
 """The message of a `ClassCastException` names the class loader."""
 
@@ -139,8 +143,9 @@ class SharedJvm:
         nonces = secrets.token_bytes(2 * NONCE_BYTES)
         self._reader = RecordReader(0)
         # Three outputs, and eight bytes for each change between two of them.
-        self._reader.allow(nonces, 11 * allowance.output_bytes + 64, unit_tests=True)
-        self._unsent = encode_shared_program(
+        self._reader.allow(nonces, 11 * allowance.output_bytes + _PROOF_MAX + 64, unit_tests=True)
+        self._unsent = LOOPS_ORDER if has_loop_checks(task.classes) else b""
+        self._unsent += encode_shared_program(
             nonce=nonces[:NONCE_BYTES],
             entry=task.entry,
             classes=task.classes,
@@ -225,11 +230,16 @@ class SharedJvm:
     def _decode(self, payload: bytes) -> Run | None:
         if not self._check_allowance() or _LOADER in payload:
             return None
+        cursor = Cursor(payload)
         try:
-            run = decode_shared_result(payload[_ALLOCATED_BYTES:], self._allowance.output_bytes)
+            allocated = int.from_bytes(cursor.take(_ALLOCATED_BYTES), signed=True)
+            proof = cursor.read_bytes()
+            run = decode_shared_result(cursor.read_bytes(), self._allowance.output_bytes)
         except RemoteProtocolError:
             return None
-        allocated = int.from_bytes(payload[:_ALLOCATED_BYTES], signed=True)
+        if proof:
+            streams = {"stdout": run.stdout, "stderr": run.stderr, "interleaving": run.interleaving}
+            run = msgspec.structs.replace(judge_proof(proof), shared_jvm=True, **streams)
         return msgspec.structs.replace(
             run,
             wall_s=round(self._clock.seconds() - self._began_at, 6),

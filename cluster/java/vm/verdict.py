@@ -10,6 +10,7 @@ import attrs
 import msgspec
 
 from cluster.formatting import format_size
+from cluster.java.vm.loop_checks import judge_proof
 from cluster.java.vm.protocol import LauncherRecord, RecordKind
 from cluster.limits import MIB, Limits
 from cluster.wire.jobs import Run, Verdict
@@ -23,6 +24,7 @@ class KillCause(enum.StrEnum):
 
     WALL = "wall"
     CPU = "cpu"
+    LOOP = "loop"
     MEMORY = "native"
     STDOUT = "stdout"
     STDERR = "stderr"
@@ -59,6 +61,7 @@ class RunEvidence:
         is_screen_idle: the toolkit ended the JVM, because its windows only waited for a person.
         is_screen_still: at the wall time limit, the program had long done nothing but repaint or poll.
         windows_limit: the message for `KillCause.WINDOWS`.
+        proof: the launcher's text for `KillCause.LOOP`.
     """
 
     cause: KillCause | None
@@ -76,6 +79,7 @@ class RunEvidence:
     is_screen_idle: bool = False
     windows_limit: str = ""
     is_screen_still: bool = False
+    proof: bytes = b""
 
 
 _MEMORY_KINDS = {b"h": "heap", b"m": "metaspace", b"d": "direct", b"t": "threads", b"n": "native"}
@@ -109,7 +113,7 @@ def judge(evidence: RunEvidence, limits: Limits) -> Run:
         idle_run = _judge_exit(0, attrs.evolve(evidence, is_screen_idle=True), limits)
         return msgspec.structs.replace(idle_run, detail=idle_run.detail or STILL_DETAIL)
     if evidence.cause is not None:
-        return _judge_kill(evidence.cause, limits, evidence.windows_limit)
+        return _judge_kill(evidence.cause, limits, evidence.windows_limit, evidence.proof)
     if evidence.over_cpu_limit:  # the program ended by itself before the watchdog checked
         cpu_run = _judge_kill(KillCause.CPU, limits)
         return msgspec.structs.replace(cpu_run, exit_code=exit_code, signal=signal_number)
@@ -200,13 +204,15 @@ def _decode_exit(evidence: RunEvidence) -> tuple[int | None, int | None]:
     return code, None
 
 
-def _judge_kill(cause: KillCause, limits: Limits, windows_limit: str = "") -> Run:
+def _judge_kill(cause: KillCause, limits: Limits, windows_limit: str = "", proof: bytes = b"") -> Run:
     killed = partial(Run, signal=signal.SIGKILL)
     match cause:
         case KillCause.WALL:
             return killed(Verdict.TIME_LIMIT, "wall", f"ran longer than {limits.wall_s:g} s")
         case KillCause.CPU:
             return killed(Verdict.TIME_LIMIT, "cpu", f"used more than {limits.cpu_s:g} s of processor time")
+        case KillCause.LOOP:
+            return judge_proof(proof)
         case KillCause.MEMORY:
             return killed(Verdict.MEMORY_LIMIT, "native", _describe_memory_limit(limits))
         case KillCause.STDOUT | KillCause.STDERR | KillCause.VALUE:

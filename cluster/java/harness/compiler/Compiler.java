@@ -269,6 +269,7 @@ public final class Compiler {
         private List<ApiNames.Remark> remarks = List.of();
         Entanglements entanglements;
         Omissions omissions;
+        private LoopChecks loopChecks;
         List<DeclaredTests.Test> declared = List.of();
         Collection<Entanglements.Tie> ties = List.of();
         byte status;
@@ -298,18 +299,55 @@ public final class Compiler {
         }
 
         void perform(Kind kind) {
-            status = performed(kind);
+            int bytesBefore = bytes;
+            status = performed(kind, roles.checksLoops());
+            if (loopChecks != null && loopChecks.hasChanges() && !(status == SUCCEEDED && restoreSlotNames())) {
+                // The checks may have made a method too large, and no program needs them.
+                diagnostics.clear();
+                messages.clear();
+                outputs.clear();
+                rendered.setLength(0);
+                errors = 0;
+                success = false;
+                bytes = bytesBefore;
+                crash = "";
+                status = performed(kind, false);
+            }
+        }
+
+        /** Returns false if a class has no room for its checks. */
+        private boolean restoreSlotNames() {
+            try {
+                for (Output output : outputs) {
+                    if (loopChecks.hasChanged(output.name)) {
+                        byte[] restored = SlotNames.restore(output.content.toByteArray());
+                        bytes += restored.length - output.content.size();
+                        output.content.reset();
+                        output.content.write(restored);
+                    }
+                }
+                return bytes <= CLASSES_BYTES_MAX;
+            } catch (IOException tooLarge) {
+                return false;
+            }
         }
 
         /**
          * Reports how it went. An OutOfMemoryError is met only where a library throws it by itself, for what is larger
          * than any array or string: when the heap is full the machine ends at once, and the node says so.
          */
-        private byte performed(Kind kind) {
+        private byte performed(Kind kind, boolean checksLoops) {
             try {
                 kind.files.owner = this;
                 JavacTask task = kind.warm.createTask(log, this, sources);
                 begin(((JavacTaskImpl) task).getContext(), kind);
+                if (checksLoops) {  // the other listeners must see each class before it changes
+                    // Without unit tests, a library may run the program, as JUnit's own runner does.
+                    boolean hasLibraries = roles.own() == Roles.NO_TESTS && !kind.options.libraries().isEmpty();
+                    boolean hasUnknownCode = hasLibraries || support.hasBinaries();
+                    loopChecks = new LoopChecks(context, roles, sent, sources.size() > sent, hasUnknownCode);
+                    MultiTaskListener.instance(context).add(loopChecks);
+                }
                 success = task.call();
             } catch (Warm.Refused refused) {
                 refuse(refused.getMessage());
@@ -479,6 +517,7 @@ public final class Compiler {
             summary(errors, "error");
             summary(warnings, "warning");
             write(out, rendered.toString());
+            write(out, findMissingImport());
             encodeOmissions(out);
             encodeClasses(out);
             boolean hasSearch = !roles.search().apis().isEmpty();
@@ -489,6 +528,16 @@ public final class Compiler {
                 UseSearch.encode(out, status == SUCCEEDED ? scanner : null, remarks);
             }
             return buffer.toByteArray();
+        }
+
+        /** Returns the package of the JDK whose import may correct the first error; empty if there is none. */
+        private String findMissingImport() {
+            for (int at = 0; at < diagnostics.size(); at++) {
+                if (diagnostics.get(at).getKind() == Diagnostic.Kind.ERROR) {
+                    return JdkClasses.findPackage(messages.get(at));
+                }
+            }
+            return "";
         }
 
         /** Those of the program, and then those that came beside it; of two with one name, the program's counts. */

@@ -12,6 +12,7 @@ import java.util.Set;
  * @param own how many sources, from the first one on, are the unit tests' own, or {@link #NO_TESTS}
  * @param submitted names of the classes that the program is meant to provide; null if they are not known
  * @param isProtected whether the program is repaired without the classes that have tests
+ * @param checksLoops whether loops get {@link LoopChecks}
  * @param helpers qualified names of the tests' further classes that count as such
  * @param trustedKey equal for requests of one tenant that differ only in the program
  * @param forbidden what is to become a stub although it compiles, in passes
@@ -21,17 +22,19 @@ record Roles(
         int own,
         Set<String> submitted,
         boolean isProtected,
+        boolean checksLoops,
         Set<String> helpers,
         String trustedKey,
         List<List<ForbiddenUse>> forbidden,
         UseSearch search) {
     static final int NO_TESTS = -1;
-    static final Roles NONE = new Roles(NO_TESTS, null, false, Set.of(), "", List.of(), UseSearch.NONE);
+    static final Roles NONE = new Roles(NO_TESTS, null, false, false, Set.of(), "", List.of(), UseSearch.NONE);
 
     static Roles read(DataInputStream in) throws IOException {
         return new Roles(
                 in.readInt(),
                 readNames(in),
+                in.readBoolean(),
                 in.readBoolean(),
                 readNames(in),
                 Fields.text(in),

@@ -150,6 +150,11 @@ final class Support {
         return packages.keySet().stream().anyMatch(each -> (each + ".").startsWith(name + "."));
     }
 
+    /** Whether any class comes without its source. */
+    boolean hasBinaries() {
+        return !jars.isEmpty() || packages.values().stream().flatMap(List::stream).anyMatch(file -> !(file instanceof Source));
+    }
+
     /** Those that came as class files of their own, by internal name. */
     Map<String, byte[]> classes() {
         return classes;

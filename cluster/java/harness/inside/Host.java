@@ -85,6 +85,11 @@ final class Host {
         Object.class.getModule().addExports(name, module);
     }
 
+    /** Exports a package of the launcher to all programs. */
+    static void exportToPrograms(String name) {
+        SharedSecrets.getJavaLangAccess().addExportsToAllUnnamed(Object.class.getModule(), name);
+    }
+
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */
     static void setClassPath(ClassLoader system, String path) {
         ClassPath.set(system, path);

@@ -97,6 +97,9 @@ final class Host {
         all(Module.class).findVirtual(Module.class, "implAddExports", type).invoke(Object.class.getModule(), name, module);
     }
 
+    /** Exports a package of the launcher to all programs. On the boot class path, each package is exported already. */
+    static void exportToPrograms(String name) {}
+
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */
     static void setClassPath(ClassLoader system, String path) throws Throwable {
         Class<?> type = Class.forName("jdk.internal.loader.URLClassPath");

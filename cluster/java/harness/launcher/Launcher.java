@@ -40,6 +40,7 @@ public final class Launcher {
     private static final int WARM = 'w';
     private static final int RUN = 't';
     private static final int SHARE = 's';
+    private static final int LOOPS = 'l';
     private static final int OPEN = 'o';
     private static final int WARM_TESTS = 'u';
     private static final int WARM_JAR = 'j';
@@ -110,6 +111,10 @@ public final class Launcher {
             }
             write(record('W', new byte[0]));
         }
+        if (order == LOOPS) {
+            Loops.enable();
+            order = control.read();
+        }
         if (order == SHARE) {
             SharedJvm.serve(control, directory);
         }
@@ -169,6 +174,8 @@ public final class Launcher {
             }
             if (task.screen != null) {
                 task.screen.install();
+            } else {  // an animation may loop on purpose
+                Loops.begin(Loops.Setting.OWN_JVM);
             }
             Class<?> type = Class.forName(task.mainClass, false, loader);
             Function<Object, Object> entry = task.returnsValue ? Link.toRun(type) : Link.toMain(type);

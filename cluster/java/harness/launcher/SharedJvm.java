@@ -26,7 +26,8 @@ import jdk.internal.vm.annotation.Hidden;
  * Runs the tests of one program in turn, each with a new class loader, thread and standard streams.
  *
  * <p>The worker has added {@link Guards}, so that the program reaches no other state of the JVM. Only a test that
- * ends normally is reported. Anything else halts the JVM, and the worker repeats that test in a JVM of its own.
+ * ends normally, or in a loop that is proved to be endless, is reported. Anything else halts the JVM, and the worker
+ * repeats that test in a JVM of its own.
  */
 final class SharedJvm extends ThreadGroup {
     private static final int UNDECIDED = 1;
@@ -151,6 +152,12 @@ final class SharedJvm extends ThreadGroup {
         throw new Exit();
     }
 
+    /** Ends the current test in an endless loop, as the end of its JVM would: later output does not count. */
+    static void endWithProof(String proof) {
+        CURRENT.get().noteProof(proof);
+        exit();
+    }
+
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         if (!isExit(failure)) {
@@ -177,7 +184,7 @@ final class SharedJvm extends ThreadGroup {
         try (FileInputStream in = new FileInputStream(inputFile); FileOutputStream out = new FileOutputStream(outputFile)) {
             Redirects.in = in.getFD();
             Redirects.out = out.getFD();
-            System.setIn(new BufferedInputStream(in));
+            Streams.setInput(new BufferedInputStream(in));
             System.setOut(printStream(out));
             System.setErr(printStream(test.errors));
             IdentityHashes.watch();
@@ -213,6 +220,7 @@ final class SharedJvm extends ThreadGroup {
         private boolean ended;
         private boolean returned;
         private String value;
+        private String proof = "";
         private int outputSize;
 
         Test(String[] arguments) {
@@ -224,6 +232,7 @@ final class SharedJvm extends ThreadGroup {
         @Hidden
         public void run() {
             CURRENT.set(this);
+            Loops.begin(Loops.Setting.SHARED_JVM);
             try {
                 Loader loader = new Loader(classes);
                 loader.setDefaultAssertionStatus(assertions);
@@ -245,6 +254,13 @@ final class SharedJvm extends ThreadGroup {
             synchronized (errors) {
                 returned = !ended;
                 value = returned && result instanceof String text ? text : null;
+            }
+        }
+
+        /** A handler of the error that ends the test may loop too. */
+        private void noteProof(String text) {
+            synchronized (errors) {
+                proof = ended ? proof : text;
             }
         }
 
@@ -288,14 +304,21 @@ final class SharedJvm extends ThreadGroup {
             output.readFully(written);
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
-            out.writeLong(allocated);
             out.writeBoolean(returned);
             out.writeBoolean(value != null);
-            for (byte[] part : new byte[][] {text, written, errors.data.toByteArray(), errors.marks.toByteArray()}) {
+            writeParts(out, text, written, errors.data.toByteArray(), errors.marks.toByteArray());
+            byte[] run = bytes.toByteArray();
+            bytes.reset();
+            out.writeLong(allocated);
+            writeParts(out, proof.getBytes(StandardCharsets.UTF_8), run);
+            return bytes.toByteArray();
+        }
+
+        private void writeParts(DataOutputStream out, byte[]... parts) throws IOException {
+            for (byte[] part : parts) {
                 out.writeInt(part.length);
                 out.write(part);
             }
-            return bytes.toByteArray();
         }
 
         /** Standard error, with the sizes of both streams wherever it follows standard output. */

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.TimeZone;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import jdk.internal.vm.annotation.Hidden;
 
@@ -78,7 +79,8 @@ final class UnitTests {
         }
         LineReader.install();
         Class<?> type = new DriverLoader(system, classes).loadClass(DRIVER);
-        Object instance = type.getConstructor(Supplier.class).newInstance(new DefaultZone());
+        Object instance =
+                type.getConstructor(Supplier.class, IntFunction.class).newInstance(new DefaultZone(), new Loops.ForDriver());
         driver = (BiConsumer<String[], Consumer<byte[]>>) instance;
     }
 
@@ -143,6 +145,7 @@ final class UnitTests {
         sender.accept(null);  // it has taken the nonce once this returns
         System.setOut(openStream(TEST_STDOUT));
         System.setErr(openStream(TEST_STDERR));
+        Loops.begin(isProtected(arguments) ? Loops.Setting.PROTECTED_TESTS : Loops.Setting.UNIT_TESTS);
         driver.accept(arguments, sender);
     }
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
@@ -53,8 +54,12 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
     private static final int LISTED_AT_ONCE = 20;
 
-    /** @param zone returns the default time zone, or null while none is loaded */
-    public Driver(Supplier<TimeZone> zone) {
+    /**
+     * @param zone returns the default time zone, or null while none is loaded
+     * @param loops see {@link StoppedLoop}
+     */
+    public Driver(Supplier<TimeZone> zone, IntFunction<String> loops) {
+        StoppedLoop.launcher = loops;
         State.currentZone = zone;
         Launchers.prepare();
     }
@@ -399,6 +404,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
             } else if (protection.isSealed && parent != null && find(at) == null) {
                 tell.accept(entered(at));
             }
+            StoppedLoop.begin(at, test);
             timeouts.begin();
         }
 
@@ -430,7 +436,7 @@ public final class Driver implements BiConsumer<String[], Consumer<byte[]>> {
         @Override
         public void executionFinished(TestIdentifier at, TestExecutionResult reported) {
             try {
-                finish(at, reported);
+                finish(at, StoppedLoop.judge(reported));
                 TestIdentifier parent = plan.getParent(at).orElse(null);
                 if (parent != null && parent.getParentId().isEmpty()) {  // a class, or JUnit 3's suite of one test
                     tell.accept(new Json("closed").bytes());

@@ -37,7 +37,7 @@ record Failure(Throwable thrown, String invocation) {
                 break;
             }
         }
-        if (isTimeoutOfJunit()) {
+        if (isTimeoutOfJunit() || thrown instanceof StoppedLoop) {
             verdict = "time_limit";
         }
         if (wantsInput()) {
@@ -46,7 +46,7 @@ record Failure(Throwable thrown, String invocation) {
             message = HEADLESS + ": there is no screen for windows and dialogs";
         }
         json.text("verdict", verdict).text("message", invocation.isEmpty() ? message : invocation + ": " + message);
-        json.text("trace", trace());
+        json.text("trace", thrown instanceof StoppedLoop loop ? loop.stack : trace());
         try {
             if (thrown instanceof AssertionFailedError failed) {
                 json.text("expected", text(failed.getExpected())).text("actual", text(failed.getActual()));
@@ -88,7 +88,8 @@ record Failure(Throwable thrown, String invocation) {
             return "";
         }
         String text = text(thrown);
-        boolean alone = !text.isBlank() && (thrown instanceof AssertionError || isAssumption(thrown));
+        boolean alone = !text.isBlank()
+                && (thrown instanceof AssertionError || thrown instanceof StoppedLoop || isAssumption(thrown));
         return (alone ? text : name(thrown) + (text.isBlank() ? "" : ": " + text)).strip().replaceAll("\\s*\\R\\s*", " ");
     }
 

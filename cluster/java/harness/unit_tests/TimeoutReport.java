@@ -43,7 +43,7 @@ final class TimeoutReport {
     void review(Throwable thrown, Result test, boolean accompanied) {
         long failedNs = System.nanoTime();
         Throwable timeout = find(thrown);
-        if (timeout == null && !isTimed(test) && !isFromTimedMethod(thrown)) {
+        if (thrown instanceof StoppedLoop || timeout == null && !isTimed(test) && !isFromTimedMethod(thrown)) {
             return;
         }
         Driver.Json report = new Driver.Json("timeout");

@@ -1,0 +1,248 @@
+package javacluster.internal;
+
+import com.sun.tools.javac.code.Flags;
+import com.sun.tools.javac.code.Symbol;
+import com.sun.tools.javac.code.Symbol.ClassSymbol;
+import com.sun.tools.javac.code.Symbol.MethodSymbol;
+import com.sun.tools.javac.code.Symbol.VarSymbol;
+import com.sun.tools.javac.code.Type;
+import com.sun.tools.javac.code.Types;
+import com.sun.tools.javac.tree.JCTree;
+import com.sun.tools.javac.tree.TreeInfo;
+import com.sun.tools.javac.tree.TreeScanner;
+import com.sun.tools.javac.util.Name;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The facts about a whole program, with its tests, on which the proofs of its endless loops depend.
+ *
+ * <p>Most facts follow from the classes that the sources mention. A class that is not known to be harmless counts as
+ * capable of anything, so a new API of the JDK makes no proof wrong.
+ */
+final class LoopFacts extends TreeScanner {
+    /** APIs that run the program's code in the JVM's own threads, change its methods, or start it in another JVM. */
+    private static final Pattern EXCLUDES_CHECKS = Pattern.compile("""
+            java\\.lang\\.(?:(?:foreign|instrument|invoke|management|ref)\\..*|Process.*|reflect\\.Proxy|SecurityManager)
+            | java\\.awt\\..* | .*ClassLoader | (?:com\\.sun|javax\\.(?:imageio|management|tools)|jdk|sun)\\..*
+            | (?:javassist|mockit|net\\.bytebuddy|org\\.(?:easymock|jacoco|mockito|powermock))\\..*
+            """, Pattern.COMMENTS);
+
+    /** APIs that neither catch the errors of the code that they call, nor start threads. */
+    private static final Pattern HARMLESS = Pattern.compile("""
+            java\\.(?!lang\\.(?:Runtime$|Thread|Error$|Throwable$|\\w*(?:Assertion|Machine|Memory|Overflow)Error$))
+                   (?!util\\.(?:ServiceLoader|Timer))
+                   (?:io|lang|lang\\.annotation|math|nio\\.(?:charset|file)|text|time(?:\\.\\w+)?|util
+                      |util\\.(?:concurrent\\.atomic|function|random|regex|stream))\\.[^.]+
+            | java\\.util\\.concurrent\\.(?:ThreadLocalRandom|TimeUnit)
+            """, Pattern.COMMENTS);
+
+    /** The parts of JUnit that tests use without handling failures themselves. */
+    private static final Pattern HARMLESS_IN_TESTS = Pattern.compile("""
+            (?:org\\.hamcrest|org\\.junit\\.jupiter\\.params)\\..*
+            | org\\.junit\\.(?:jupiter\\.api\\.(?:function\\.)?|runners\\.)?[^.]+
+            | org\\.junit\\.rules\\.(?:TestRule|Timeout.*) | junit\\.framework\\.(?:Assert|TestCase)
+            """, Pattern.COMMENTS);
+
+    private static final Pattern STARTS_THREADS =
+            Pattern.compile("java\\.util\\.concurrent\\.\\w*(?:Execut|Thread(?!Local))\\w*");
+
+    /** APIs whose state outlasts a test: files, and one object of a test class for all its tests. */
+    private static final Pattern KEEPS_STATE = Pattern.compile("""
+            java\\.io\\.(?:\\w*File(?!NotFound)\\w*|PrintWriter) | java\\.nio\\.file\\..* | java\\.util\\.Formatter
+            | org\\.junit\\.jupiter\\.api\\.TestInstance
+            """, Pattern.COMMENTS);
+
+    /** The types through which a Scanner can reach other code. */
+    private static final Set<String> INPUTS = Set.of(
+            "java.io.InputStream", "java.lang.Readable", "java.nio.channels.Channel", "java.nio.charset.CharsetDecoder",
+            "java.util.Enumeration");
+
+    private final Types types;
+    private final boolean hasTests;
+    private final Set<Symbol> classes = new HashSet<>();
+    private final Set<Symbol> mentioned = new HashSet<>();
+    private final Set<Symbol> withInitialiser = new HashSet<>();
+    private final Map<Name, List<JCTree.JCMethodDecl>> methods = new HashMap<>();
+
+    /** No loop of this program may have a check. */
+    boolean excludesChecks;
+
+    /** The sources may go on after an error, such as a full heap or the timeout of a test. */
+    boolean handlesErrors;
+
+    /** Classes without a source may call the program's classes, or extend them. */
+    boolean hasUnknownCode;
+
+    /** The program may start a thread that looks like one of JUnit. */
+    boolean startsThreads;
+
+    /** A test may leave something behind that a new JVM would not have. */
+    boolean keepsState;
+
+    private boolean implementsInput;
+
+    /** @param hasUnknownCode whether the class path has jars or class files, other than those that run the tests */
+    LoopFacts(Types types, List<JCTree.JCCompilationUnit> program, boolean hasTests, boolean hasUnknownCode) {
+        this.types = types;
+        this.hasTests = hasTests;
+        this.hasUnknownCode = hasUnknownCode;
+        program.forEach(unit -> scan(unit.getTypeDecls()));  // an import alone does nothing
+        mentioned.removeAll(classes);
+        mentioned.forEach(this::classify);
+        keepsState |= this.hasUnknownCode || handlesErrors || !withInitialiser.isEmpty();
+    }
+
+    private void classify(Symbol type) {
+        String name = type.flatName().toString();
+        if (name.equals(StubError.NAME)) {
+            return;
+        }
+        excludesChecks |= EXCLUDES_CHECKS.matcher(name).matches();
+        startsThreads |= STARTS_THREADS.matcher(name).matches();
+        keepsState |= KEEPS_STATE.matcher(name).matches();
+        boolean isKnown = HARMLESS.matcher(name).matches() || hasTests && HARMLESS_IN_TESTS.matcher(name).matches();
+        if (!isKnown && (type.flags() & Flags.ANNOTATION) == 0) {
+            boolean isLibrary = !name.startsWith("java.") && !name.startsWith("javax.");
+            handlesErrors = true;
+            hasUnknownCode |= isLibrary;
+            startsThreads |= isLibrary;
+        }
+    }
+
+    @Override
+    public void scan(JCTree tree) {
+        super.scan(tree);
+        if (tree instanceof JCTree.JCLambda || tree instanceof JCTree.JCMemberReference) {
+            noteSupertypes(tree.type);
+        }
+        if (tree instanceof JCTree.JCMemberReference reference) {
+            noteMention(reference.sym);
+        } else if (tree instanceof JCTree.JCNewClass creation) {
+            noteMention(creation.constructor);
+        } else if (tree instanceof JCTree.JCIdent || tree instanceof JCTree.JCFieldAccess) {
+            noteMention(TreeInfo.symbol(tree));
+        }
+    }
+
+    private void noteMention(Symbol symbol) {
+        if (symbol == null) {
+            return;
+        }
+        Symbol type = symbol instanceof ClassSymbol ? symbol : symbol.owner;
+        if (!(type instanceof ClassSymbol found) || found.classfile == null && found.sourcefile == null) {
+            return;  // a package, a local variable, or the class that javac invents for arrays
+        }
+        String name = type.flatName().toString();
+        if (symbol == type || !name.equals("java.lang.Throwable")) {  // every exception inherits `getMessage`
+            mentioned.add(type);
+        }
+        startsThreads |= symbol.isConstructor() && name.equals("java.lang.Thread");
+        excludesChecks |= name.equals("java.lang.Runtime") && symbol.name.contentEquals("exec");
+    }
+
+    private void noteSupertypes(Type type) {
+        for (Type parent : types.closure(types.erasure(type))) {
+            String name = parent.tsym.flatName().toString();
+            implementsInput |= INPUTS.contains(name);
+            handlesErrors |= name.equals("java.lang.AutoCloseable");
+        }
+    }
+
+    @Override
+    public void visitClassDef(JCTree.JCClassDecl tree) {
+        classes.add(tree.sym);
+        noteSupertypes(tree.sym.type);
+        excludesChecks |= tree.sym.flatName().toString().startsWith("javacluster.");
+        for (JCTree member : tree.defs) {
+            if (runsWithClass(member, tree.sym.isEnum())) {
+                withInitialiser.add(tree.sym);
+            }
+            if (member instanceof JCTree.JCVariableDecl field && (field.sym.isStatic() || tree.sym.isEnum())) {
+                keepsState |= (field.sym.flags() & Flags.FINAL) == 0;
+            }
+        }
+        super.visitClassDef(tree);
+    }
+
+    /** Whether the initialisation of a class runs code of this member. An enum creates its objects at that time. */
+    private static boolean runsWithClass(JCTree member, boolean isOfEnum) {
+        if (member instanceof JCTree.JCVariableDecl field) {
+            boolean isPlainConstant = field.sym.isEnum() && field.init instanceof JCTree.JCNewClass made && made.def == null;
+            boolean hasCode = field.init != null && field.sym.getConstValue() == null && !isPlainConstant;
+            return hasCode && (isOfEnum || field.sym.isStatic());
+        }
+        if (member instanceof JCTree.JCMethodDecl method) {
+            return isOfEnum && method.sym.isConstructor() && (method.sym.flags() & Flags.GENERATEDCONSTR) == 0;
+        }
+        return member instanceof JCTree.JCBlock block && (isOfEnum || block.isStatic());
+    }
+
+    @Override
+    public void visitMethodDef(JCTree.JCMethodDecl tree) {
+        methods.computeIfAbsent(tree.name, name -> new ArrayList<>()).add(tree);
+        excludesChecks |= tree.name.contentEquals("finalize") || (tree.sym.flags() & Flags.NATIVE) != 0;
+        super.visitMethodDef(tree);
+    }
+
+    @Override
+    public void visitTry(JCTree.JCTry tree) {
+        handlesErrors |= tree.finalizer != null;
+        super.visitTry(tree);
+    }
+
+    /** Whether a loop that fills the heap may end without ending the program. */
+    boolean survivesFullHeap() {
+        return handlesErrors || hasUnknownCode;
+    }
+
+    /** Whether a Scanner may call code other than the JDK's. */
+    boolean hasOwnInput() {
+        return implementsInput || hasUnknownCode;
+    }
+
+    /** Whether a field is declared in the sources. Only such a field changes by assignments alone. */
+    boolean declares(VarSymbol field) {
+        return classes.contains(field.owner);
+    }
+
+    /** Whether a class is {@code Exception} or a subclass of it. */
+    boolean isException(Type type) {
+        return types.closure(type).stream().anyMatch(parent -> parent.tsym.flatName().contentEquals("java.lang.Exception"));
+    }
+
+    /** Returns the only method that a call can reach; null if there are several, or if it has no source. */
+    JCTree.JCMethodDecl findTarget(MethodSymbol method) {
+        boolean isOverridable = ((method.flags() | method.owner.flags() & Flags.FINAL)
+                & (Flags.FINAL | Flags.PRIVATE | Flags.STATIC)) == 0;
+        if (method.owner.isInterface() || (method.flags() & Flags.SYNCHRONIZED) != 0 || isOverridable && hasUnknownCode) {
+            return null;
+        }
+        JCTree.JCMethodDecl target = null;
+        for (JCTree.JCMethodDecl namesake : methods.getOrDefault(method.name, List.of())) {
+            Symbol owner = namesake.sym.owner;
+            if (namesake.sym == method && namesake.body != null) {
+                target = namesake;
+            } else if (isOverridable && owner != method.owner && owner.isSubClass(method.owner, types)) {
+                return null;
+            }
+        }
+        return target;
+    }
+
+    /** Whether the first use of a class may run code other than the JDK's. */
+    boolean hasInitialiser(Symbol type) {
+        for (Type parent : types.closure(types.erasure(type.type))) {
+            boolean isUnknown = !classes.contains(parent.tsym) && !parent.tsym.flatName().toString().startsWith("java.");
+            if (isUnknown || withInitialiser.contains(parent.tsym)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
