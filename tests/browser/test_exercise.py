@@ -11,17 +11,19 @@ from pathlib import Path
 from urllib.parse import quote
 
 import attrs
+import pytest
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 from cluster.client import Client
 from cluster.teaching.api.exercises import Enrolment, RulesAsked
-from cluster.teaching.client.exercises import Link
+from cluster.teaching.client.exercises import Link, StudentClient
 from cluster.teaching.scoring.published.version import PublicFile
 from tests.browser.conftest import REBOUND
 from tests.browser.pages import ExercisePage, View, resize
 from tests.browser.proxy import MANUAL
 from tests.support.folders import made
+from tests.support.programs.loops import UNPROVABLE_LOOP
 from tests.support.teaching.exercise_world import build_version
 from tests.support.teaching.faulty_versions import ASSIGNMENT, BOUNDARY, write_suite
 
@@ -97,6 +99,18 @@ def test_a_student_runs_submits_twice_and_restores_an_attempt(browser, url):
     assert course.students[0].credential[-32:] not in f"{requested}{stored}"
 
 
+@pytest.mark.lengthy
+def test_the_page_names_the_files_of_an_attempt_that_it_does_not_use(browser, url):
+    locked = PublicFile("rates.txt", b"2", locked=True)
+    version = build_version()
+    course = publish(url, attrs.evolve(version, files=(*version.files, locked)))
+    student = StudentClient(course.links[0])
+    student.wait(student.submit({"Main.java": TWICE % 2, "rates.txt": "3", "map.bin": b"\xff"}))
+    page = ExercisePage.open(browser, course.links[0])
+    page.wait_for("#notice", "map.bin")
+    assert ("rates.txt" in page.text("#notice"), "Main.java" in page.text("#notice")) == (True, False)
+
+
 def test_a_compile_error_is_the_whole_result_and_a_loop_is_shown_at_once(browser, url, tmp_path):
     tests = [{"stdin": f"{n}\n", "expected": f"{2 * n}"} for n in (1, 2, 3, 4711)]
     settings = {"tests": tests, "hidden": ["4"], "limits": {"cpu_s": 1}}
@@ -110,8 +124,8 @@ def test_a_compile_error_is_the_whole_result_and_a_loop_is_shown_at_once(browser
     assert not page.all("#tests")
 
     # The last test ends later than the others, even if all run in parallel.
-    page.paste("""class Main { public static void main(String[] a) throws Exception {
-        Thread.sleep(new java.util.Scanner(System.in).nextInt() / 3); while (true) { } } }""")
+    page.paste(f"""class Main {{ public static void main(String[] a) throws Exception {{
+        Thread.sleep(new java.util.Scanner(System.in).nextInt() / 3); {UNPROVABLE_LOOP} }} }}""")
     page.click("Submit")
     page.wait_for("#result .state", "It was stopped at Main.java:2")
     page.wait_for("#points", "0 of 4 points")

@@ -37,8 +37,8 @@ from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.verdict import LOST, Verdict
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
-from cluster.teaching.scoring.published.deferral import Deferral
-from cluster.teaching.scoring.published.grader import Compared, GradingProgram, Run
+from cluster.teaching.scoring.published.deferral import Deferral, find_deferral
+from cluster.teaching.scoring.published.grader import Compared, GradingProgram, GradingSteps, Run
 from cluster.teaching.scoring.published.results import (
     HOST_FAILED,
     IN_DOUBT,
@@ -47,8 +47,8 @@ from cluster.teaching.scoring.published.results import (
     describe_doubt,
     describe_grade,
     describe_stages,
+    omit_points,
 )
-from cluster.teaching.scoring.tasks.job_queue import Steps
 from cluster.wire.jobs import Program, Refusal, RefusalReason, TimedOutTest
 
 T = TypeVar("T")
@@ -131,7 +131,7 @@ class Runner:
         files, weight = _unpack(loaded, submitted)
         is_visible_only = purpose is Purpose.VISIBLE_PRACTICE
 
-        def grade() -> Steps:
+        def grade() -> GradingSteps:
             grader = loaded.grader.visible_only if is_visible_only else loaded.grader
             yield from grader.grade(files, author, may_defer=may_defer)
 
@@ -182,7 +182,7 @@ class Runner:
 
     async def _take_steps(
         self,
-        steps: Steps,
+        steps: GradingSteps,
         describe: Callable[[Any], T],
         weight: int,
         options: SubmitOptions,
@@ -343,6 +343,9 @@ def _describe(grade: Grade, purpose: Purpose, *, is_sealed: bool) -> Graded:
     else:
         public = describe_grade(grade, reveal=False)
         revealed = describe_grade(grade, reveal=True)
+        is_scored_practice = purpose is Purpose.PRACTICE and grade.points is not None
+        if is_scored_practice and grade.rubric and (stop := find_deferral(grade, grade.rubric.assignment)):
+            public, revealed = omit_points(public, stop), omit_points(revealed, stop)
     is_lost = not grade.inconclusive.isdisjoint(LOST)
     stages = describe_stages(grade) if is_sealed else ()
     results = _validate(StoredResults.pack(public, revealed, _omit_students(grade.doubts), stages))

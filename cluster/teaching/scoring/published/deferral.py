@@ -37,8 +37,7 @@ class Deferral:
 
 def find_deferral(grade: Grade, assignment: Assignment) -> Deferral | None:
     """Return None unless a visible test has failed at a restriction that the teacher has not confirmed."""
-    tests = grade.unsealed.tests if grade.unsealed else ()
-    if not any(test.is_failure and not test.hidden for test in tests):
+    if not any(test.is_failure and not test.hidden for test in (grade.unsealed or grade).tests):
         return None
     # Only a file that differs counts as replaced, so a student could guess a secret file's content for free.
     unseen = (file for file in assignment.data if not file.is_shown(assignment.shown))

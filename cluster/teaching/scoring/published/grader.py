@@ -25,10 +25,10 @@ from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.responses import JobFailure, ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.timeouts import find_own_line, select_own_files
-from cluster.teaching.scoring.published.deferral import find_deferral
+from cluster.teaching.scoring.published.deferral import Deferral, find_deferral
 from cluster.teaching.scoring.published.version import Version
 from cluster.teaching.scoring.published.visible_only import VisibleResults, seal_rubric, skip_hidden
-from cluster.teaching.scoring.tasks.job_queue import JobQueue, Steps
+from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.rounds import Unfinished
@@ -65,6 +65,9 @@ class Compared:
 
     doubts: tuple[Doubt, ...] = ()
     is_complete: bool = True
+
+
+GradingSteps = Generator[Step | Deferral | Compared, Any, None]
 
 
 class DirectQueue(JobQueue):
@@ -124,6 +127,7 @@ class Grader:
         self._rubric = rubric
         self._grader: ContestGrader | SubmissionGrader
         if problem := assignment.problem:
+            environment = attrs.evolve(environment, checks_loops=True)  # this gateway runs the tasks
             tasks = Tasks(assignment, problem, environment, rubric.limits, cpu_max_s, ())
             self._grader = ContestGrader(rubric, tasks)
         else:
@@ -136,7 +140,7 @@ class Grader:
         version = attrs.evolve(self._version, rubric=seal_rubric(self._rubric))
         return Grader(version, self._cpu_max_s, runs_hidden=False)
 
-    def grade(self, files: Mapping[str, bytes], author: str = "", *, may_defer: bool = False) -> Steps:
+    def grade(self, files: Mapping[str, bytes], author: str = "", *, may_defer: bool = False) -> GradingSteps:
         """Yield `Work` and `Run` steps, and then the `Grade`, which has passed the gate for doubts.
 
         Args:
@@ -168,7 +172,7 @@ class Grader:
         """Whether a restriction may have changed the points of a grade."""
         return isinstance(self._grader, SubmissionGrader) and self._grader.may_differ(grade)
 
-    def compare(self, files: Mapping[str, bytes], author: str) -> Steps:
+    def compare(self, files: Mapping[str, bytes], author: str) -> GradingSteps:
         """Yield the steps of the plain run, and then `Compared`. Nothing of it may reach the student.
 
         The restricted run is repeated first, because an attempt does not store what its run has met.

@@ -34,6 +34,7 @@ DEFERRED = (
     "a restriction of this exercise has stopped a test, so this has used no attempt. Correct it, and submit "
     "again. To have it graded as it is, submit the same files again, or leave it until the exercise ends"
 )
+STOPPED = "a restriction of this exercise has stopped a test, so practice gives no points"
 SEALED = "Your submission is stored. Its points and further results are sealed for now."
 PRACTICE_ONLY = "Practice runs only the visible tests of this exercise, and gives no points."
 
@@ -67,6 +68,13 @@ def describe_deferral(deferral: Deferral) -> AttemptResult:
     lines = "".join(f"{line}\n" for line in deferral.lines)[:COMPILER_MAX]
     feedback = f"Not graded: {DEFERRED}\n{lines}"
     return AttemptResult(None, deferral.points_max, DEFERRED, lines, feedback=feedback)
+
+
+def omit_points(result: AttemptResult, stop: Deferral) -> AttemptResult:
+    """Return a result for practice, which gets no plain run that could tell whether its points are right."""
+    lines = "".join(f"{line}\n" for line in stop.lines)[:COMPILER_MAX]
+    feedback = f"Not graded: {STOPPED}\n{lines}" + result.feedback.partition("\n")[2]
+    return replace(result, points=None, message=STOPPED, compiler=lines + result.compiler, feedback=feedback)
 
 
 def describe_grade(grade: Grade, *, reveal: bool) -> AttemptResult:

@@ -28,6 +28,8 @@ class Trial:
         self.uploads: Uploads = {}
         self.grades_tests = bool(assignment.faulty)
         self._options = build_options(assignment, version.environment, self.uploads)
+        if assignment.problem:
+            self._options = replace(self._options, check_loops=False)
         self.has_jars = bool(self._options.jars)
         self._display = choose_display(assignment.settings)
         tests = assignment.tests

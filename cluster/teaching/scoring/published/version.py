@@ -121,7 +121,9 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     )
     if environment := rubric.environment:
         unit = attrs.evolve(environment.unit, shortfalls=())
-        environment = attrs.evolve(environment, identity="", unresolved_groups=(), unit=unit)
+        environment = attrs.evolve(
+            environment, identity="", unresolved_groups=(), unit=unit, checks_loops=False
+        )
     rubric = attrs.evolve(
         rubric, assignment=stripped, environment=environment, warnings=(), starter_shares=()
     )

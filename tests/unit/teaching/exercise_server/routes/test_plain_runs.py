@@ -150,16 +150,17 @@ def test_plain_run_that_the_cluster_cannot_finish_is_a_doubt(world):
     assert world.view(world.first)["grade"]["points"] == 1
 
 
-def test_practice_gets_no_plain_run(world, monkeypatch):
+@pytest.mark.parametrize(("word", "points"), [("touched", 1), ("stopped", None)])
+def test_practice_gets_no_plain_run(world, monkeypatch, word, points):
     compared = []
     monkeypatch.setattr(SubmissionGrader, "compare", compared.append)
     world.gateway.access.spend_own = lambda *_request, who="": None
     practice = world.ask("PATCH", "", {"practice": True})["practice_credential"]
-    files = {"files": {"Main.java": "class Main { } // v2=1 stopped plain=4"}}
+    files = {"files": {"Main.java": f"class Main {{ }} // v2=1 {word} plain=4"}}
     sent = world.send("POST", "/v1/student/attempts", practice, files)
     world.gateway.clock.advance(0)
     world.work()
-    assert world.read(sent)[1]["points"] == 1
+    assert world.read(sent)[1]["points"] == points
     world.wait(60)
     assert (world.list_waiting(), compared) == ([], [])
 

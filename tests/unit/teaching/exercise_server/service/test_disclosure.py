@@ -76,7 +76,9 @@ def record_exam(seed, sealed_seed):
                 timeout = TimedOutTest(f"t{positions[verdicts.index(Verdict.TIME_LIMIT)]}")
                 progress = Progressed(1, 1, DispatchKey(JOB, 1, 1), timeout=timeout)
                 world.gateway.requests.show(StreamProgress((waiting[0].request,), progress))
-            look(number)
+            # With `stop`, a sealed failure ends the grading early, and the time of a result is not hidden.
+            if not settings["stop"] or min(positions) <= visible:
+                look(number)
             runs = tuple(
                 Run(each, message=f"{each.value} at {at}")
                 for at, each in zip(positions, verdicts, strict=True)
