@@ -81,8 +81,6 @@ def test_the_offered_setting_removes_the_problem(url, tmp_path, monkeypatch, nam
     assert list(offered) == problem.keys.split(), before
     assert all(f"`{key}" in advice for key in offered), before
     paste(offered, tmp_path / "task/assignment.yml")
-    if "your solution" in advice:
-        made(tmp_path / "task", **problem.added)
     after = run(url, *command)
     assert after.exit_code == 0, after.output
     assert problem.words not in after.output

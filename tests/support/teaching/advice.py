@@ -41,7 +41,6 @@ class Problem(NamedTuple):
         keys: those that the teacher sets, separated by spaces.
         typed: the teacher's setting, if the message names only its key.
         beside: further files beside the folders `task` and `export`, or in them.
-        added: files for the solution, if the message asks for them.
     """
 
     keys: str
@@ -51,7 +50,6 @@ class Problem(NamedTuple):
     use: str = "unsolved"
     typed: str = ""
     beside: Mapping[str, str] = {}
-    added: Mapping[str, str] = {}
 
 
 PAIR = {"1.in": "2\n", "1.out": "4\n"}
@@ -61,11 +59,7 @@ MONEY = method('return String.format("%.2f", 2.5);', "String")
 HEATS = unit("assertEquals(2, Kiln.heat());")
 PRICE = "class Price { static int unit() { return 2; } }"
 NODE = "import lombok.Getter; @Getter class Node { int value; }"
-FUEL = "interface Fuel { int burn(); }"
-OTHER_FUEL = "interface Fuel { int TANK = 9; int burn(); }"
-BURNS = method("Fuel fuel = () -> 2; return fuel.burn();")
 UNIT_PRICE = method("return Price.unit();")
-OTHER_PRICE = "class Price { static int unit() { return 2; } static int pair() { return 4; } }"
 THRICE = program(f"{PRINT}(3 * {READ}.nextInt());", "Oven")
 TWO_PROGRAMS = {
     "task/solution/Oven.java": THRICE,
@@ -404,30 +398,6 @@ PROBLEMS = {
         PAIR,
         program(f'{PRINT}(2 * {READ}.nextInt()); Files.writeString(Path.of("plan.txt"), "hot");'),
         "solved",
-    ),
-    "starter code that a student extends": Problem(
-        "confirmed",
-        "depend on a change of Price.java",
-        {
-            **PROJECT,
-            "src/test/java/KilnTest.java": unit("assertEquals(new Price().unit(), Kiln.heat());"),
-            "src/main/java/Price.java": PRICE,
-        },
-        UNIT_PRICE,
-        "solved",
-        beside={
-            "export/bo/Kiln.java": method("return Price.pair() / 2;"),
-            "export/bo/Price.java": OTHER_PRICE,
-        },
-    ),
-    "interface that all change": Problem(
-        "student_files",
-        "students write it, and",
-        {"KilnTest.java": HEATS, "Fuel.java": FUEL},
-        BURNS,
-        "solved",
-        beside={"export/ann/Fuel.java": OTHER_FUEL, "export/bo/Fuel.java": OTHER_FUEL},
-        added={"solution/Fuel.java": FUEL},
     ),
     "methods without tests": Problem(
         "calls", "has no tests", {}, method("return 2;"), "solved", typed="calls: [Kiln.heat()]"

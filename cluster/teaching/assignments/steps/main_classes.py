@@ -20,14 +20,15 @@ from cluster.teaching.scoring.model.doubts import Answer, Doubt
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.java_names import collect_main_classes, collect_words, strip_nested
+from cluster.teaching.scoring.points.source_roles import is_movable
 from cluster.teaching.scoring.tasks.rounds import Rounds
 
 
 def name_fallback_driver(assignment: Assignment) -> Assignment:
-    """Give `main_class` to each test if it is a fallback class, so that submissions without it get it."""
+    """Give `main_class` to each test if submissions may lack that class, or have it in another package."""
     name = assignment.settings.common_main_class
-    fallback_classes = list_classes(source.text for source in assignment.select(Role.FALLBACK))
-    if name not in fallback_classes:
+    given = (each for each in assignment.sources if each.role is Role.FALLBACK or is_movable(each))
+    if name not in list_classes(source.text for source in given):
         return assignment
     cases = [case for case in assignment.cases if not _has_own_start(case)]
     return _set_main_class(assignment, cases, name)
@@ -45,7 +46,7 @@ def pin_driver(assignment: Assignment, solution: Solution) -> Rounds[Assignment]
         doubts = _doubt_renamed_starter(assignment, solution, drivers) if assignment.is_exercise else ()
         return assignment.with_warnings(*doubts)
     # Only a test's own main class is also found in another package, where a student may have moved it.
-    is_locked = driver.role is Role.PROVIDED
+    is_locked = driver.role is Role.PROVIDED and not is_movable(driver)
     return _pin(assignment, cases, started) if is_locked else _set_main_class(assignment, cases, started)
 
 

@@ -449,9 +449,9 @@ class Environment:
         share_jvm: the cluster lets tests share a JVM.
         missing_preview: why the preview features that the build enables are not available.
         unresolved_groups: Maven's groups of the missing libraries. Exercises do not store them.
-        watches_files: results list the files that were used. Only the solution's traced run sets this.
         reverses_order: `Set.of` and `Map.of` iterate backwards. A repeated run of the solution sets this.
         prefers_run: `run()` wins over `main`, as in `/compileandrun`. Only exercises of 0.11.0 and before do.
+        checks_loops: the gateway looks for endless loops unless a request says no. Exercises do not store it.
         watches_files: results list the files that were used. Only the solution's traced run sets this.
     """
 
@@ -465,7 +465,7 @@ class Environment:
     unit: UnitOptions = attrs.Factory(UnitOptions)
     missing_preview: str = ""
     unresolved_groups: tuple[str, ...] = ()
-    watches_files: bool = False
     reverses_order: bool = False
     prefers_run: bool = False
     watches_files: bool = False
+    checks_loops: bool = False

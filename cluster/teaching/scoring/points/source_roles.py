@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 
+from cluster.source.declarations import read_declarations
 from cluster.source.java_text import find_words, is_pure_interface
 from cluster.source.lexer import strip_code
 from cluster.source.usage import find_used
@@ -33,6 +34,23 @@ def may_replace(source: SourceFile, text: str) -> bool:
     return source.reason is not FileReason.PROJECT_INTERFACE or (
         is_pure_interface(text) and "=" not in strip_code(text)
     )
+
+
+def is_movable(source: SourceFile) -> bool:
+    """Whether students may have moved a locked class to another package, along with their own classes."""
+    is_copied = source.reason in {FileReason.STARTED_BY_SOLUTION, FileReason.UNCHANGED_BY_SOLUTION}
+    return source.role is Role.PROVIDED and source.inferred and (source.in_main or is_copied)
+
+
+def find_moved(movable: Collection[SourceFile], own: Mapping[str, str]) -> dict[str, SourceFile]:
+    """Return the originals of a submission's sources, by name, if it has nothing in their packages."""
+    if not movable:
+        return {}
+    declared = {name: read_declarations(text) for name, text in own.items()}
+    packages = {each.package for each in declared.values()}
+    left = (each for each in movable if read_declarations(each.text).package not in packages)
+    originals = {simple: source for source in left for simple in source.types}
+    return {name: originals[simple] for name in own for simple in declared[name].types if simple in originals}
 
 
 def find_test_words(assignment: Assignment) -> set[str]:

@@ -34,7 +34,13 @@ from cluster.teaching.scoring.points.gradescope_classes import supply_gradescope
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers, select_helpers
 from cluster.teaching.scoring.points.java_names import collect_types, collect_words
 from cluster.teaching.scoring.points.responses import ProgramOutcome
-from cluster.teaching.scoring.points.source_roles import find_reachable, find_test_words, may_replace
+from cluster.teaching.scoring.points.source_roles import (
+    find_moved,
+    find_reachable,
+    find_test_words,
+    is_movable,
+    may_replace,
+)
 from cluster.teaching.scoring.tasks.case_runs import run_cases
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
 from cluster.teaching.scoring.tasks.data_access import list_unknown_data
@@ -62,6 +68,7 @@ class _OwnFiles:
     Attributes:
         replaced: names of the changed files for which the assignment's version counts.
         needed_tests: names of the sources that are ignored as tests, although other sources use them.
+        moved: names of the locked sources for which its copy in another package counts.
         clashing: names of the data files that are a folder elsewhere, or the reverse.
         notes: remarks on the other ignored sources.
     """
@@ -70,6 +77,7 @@ class _OwnFiles:
     data: dict[str, bytes] = attrs.Factory(dict)
     replaced: list[str] = attrs.Factory(list)
     needed_tests: Sequence[str] = ()
+    moved: set[str] = attrs.Factory(set)
     clashing: Collection[str] = ()
     notes: list[str] = attrs.Factory(list)
 
@@ -83,6 +91,7 @@ class Requests:
         self._policy = protection.Policy()
         self._visible: VisiblePart | None = None
         self._stand_ins: StandIns | None = None
+        self._movable = [*filter(is_movable, assignment.sources)]
         self._fallback = {
             name: each for each in assignment.select(Role.FALLBACK) for name in list_classes([each.text])
         }
@@ -151,7 +160,7 @@ class Requests:
         root = assignment.source_root
         files: dict[str, Content] = {root + name: text for name, text in own.sources.items()}
         files |= encode_files(own.data, uploads)
-        supplied = self._select_supplied_files(own.sources, files)
+        supplied = omit_files(self._select_supplied_files(own.sources, files), own.moved)
         runners = self._find_runners(own.sources)
         jdk_stubs = protection.create_stubs(assignment, self._policy.namesakes, own.sources.values())
         jar_stubs = protection.create_jar_stubs(assignment, self._policy.in_jars, own.sources.values())
@@ -162,7 +171,7 @@ class Requests:
             copies = self._find_copies(own.sources)
             program = omit_files(files, {root + name for name in copies})
             tests = self._select_supplied_files(omit_files(own.sources, copies), program)
-            tests |= {**jdk_stubs, **jar_stubs, **self._unit_tests}
+            tests = omit_files(tests, own.moved) | {**jdk_stubs, **jar_stubs, **self._unit_tests}
             unit_tests = [self._build_unit_task(TaskKind.ALL_UNIT_TESTS, program, tests, runners, uploads)]
             if self._visible:
                 tests = self._visible.select_files(tests, own.sources.values())
@@ -227,6 +236,13 @@ class Requests:
                 own.sources[name] = text
             elif name not in self._unit_tests:
                 own_tests[name] = text
+        for name, original in find_moved(self._movable, own.sources).items():
+            is_copy = fingerprint(sources[name]) == fingerprint(original.text)
+            # For unit tests, the worker moves a copy back, and gives the tests the original.
+            if name in preferred or (is_copy and not self._assignment.tests):
+                own.moved.add(original.name)
+            elif not is_copy:
+                own.replaced.append(name)
         if own_tests:
             identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
             own.needed_tests = find_used(own_tests, identifiers)

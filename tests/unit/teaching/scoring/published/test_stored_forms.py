@@ -185,7 +185,7 @@ def test_a_shown_file_with_an_unknown_reason_stays_readable():
 def test_only_the_exercises_of_earlier_releases_prefer_run():
     today = Environment(JavaSettings(), "", 10)
     earlier = msgspec.msgpack.encode(["assignment.Environment", {**read_fields(today), "identity": ""}])
-    assert [*read_fields(today)] == ["java", "identity", "files_max"]
+    assert "prefers_run" not in read_fields(today)
     assert CODEC.decode(CODEC.encode(today)) == today
     assert CODEC.decode(earlier).prefers_run
     assert CODEC.encode(CODEC.decode(earlier)) == earlier

@@ -66,6 +66,23 @@ def test_provided_resource_is_locked_and_replaces_the_students_version(tmp_path)
     assert "sizes.txt" in {file.name for file in create_version(rubric, 1, "").files if file.locked}
 
 
+@pytest.mark.parametrize(
+    ("body", "preferred", "has_original", "ignored"),
+    [("", (), False, ()), ("int own;", (), True, ("p/Main.java",)), ("int own;", ["p/Main.java"], False, ())],
+)
+def test_driver_that_a_student_has_moved_to_another_package_is_started(
+    tmp_path, body, preferred, has_original, ignored
+):
+    main = "class Main { public static void main(String[] words) { %s } }"
+    files = {"src/main/java/Main.java": main % "", "solution/Kiln.java": "class Kiln { }"}
+    assignment = read_assignment(
+        made(tmp_path, **files, **{"pom.xml": "<project/>", "1.in": "", "1.out": ""})
+    )
+    sources = {"p/Main.java": f"package p; {main % body}", "p/Kiln.java": "package p; class Kiln { }"}
+    tasks = Requests(assignment, ENVIRONMENT).build_tasks(Contents(sources, {}, ()), preferred)
+    assert ("Main.java" in tasks.cases[0].request.files, tasks.ignored) == (has_original, ignored)
+
+
 def test_backup_of_a_test_is_not_sent(tmp_path):
     made(tmp_path, **{"src/test/java/shop/TillTest.java.orig": "secret"})
     _own, supplied, _notes = build(read(tmp_path), SUBMISSION)
