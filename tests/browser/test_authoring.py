@@ -595,7 +595,7 @@ def test_a_deleted_file_outlasts_a_reload_and_a_new_title_outlasts_broken_yaml(b
     page.wait_until_saved()
     browser.refresh()
     page.select("Other files")
-    page.click("Deleted")
+    page.click("Versions")
     page.click("Restore notes.txt")
     assert page.code() == "mine"
 

@@ -70,6 +70,7 @@ def test_submit_reports_a_loop_early_and_names_only_the_line_of_a_visible_test(u
     assert result.stdout.count("time limit (") == 1, "the hidden test has only failed"
     assert set(re.findall(r"\w+\.java:\d+", result.output)) == {"Main.java:4"}
     assert "    at Main.java:4" in result.stdout
+    assert re.findall(r"line (\d+) never ends: `n` stays (\d+)", result.output) == [("4", "1")]
     tests = client.exercises.attempt(exercise.id, student.number, 1).result.tests
     assert sorted(test.location for test in tests) == ["Main.java:4", "Main.java:5"]
 
@@ -102,7 +103,9 @@ def test_the_reports_of_grade_name_the_line(url, tmp_path, task):
     made(tmp_path / "class", **{"ann/Main.java": LOOP, "bo/Main.java": SOLUTION})
     result = run("grade", "--gateway", url, tmp_path / "task", tmp_path / "class")
     assert ", at Main.java:" in result.stdout
-    assert "at Main.java:4" in (tmp_path / "task-results/ann/feedback.txt").read_text()
+    feedback = (tmp_path / "task-results/ann/feedback.txt").read_text()
+    assert "at Main.java:4" in feedback
+    assert ("never ends" in feedback) == ("MainTest.java" in task), "contests and interactors have no checks"
     assert "<mark>        while (n &lt; 9) { }</mark>" in (tmp_path / "task-results/report.html").read_text()
 
 
@@ -113,6 +116,7 @@ def test_the_suggested_limit_allows_for_a_setup_that_no_test_has_in_its_time(url
         "--gateway",
         url,
         "--check",
+        "--verbose",
         made(tmp_path / "task", **files, **{"solution/Main.java": SOLUTION}),
     )
     assert "costs about 120 s of CPU time for each submission: 2 runs of 60 s" in result.stderr

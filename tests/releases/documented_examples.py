@@ -20,12 +20,21 @@ USES_CLIENT = re.compile(
 REFUSED = re.compile(r"HTTP/1\.1 [45]\d\d")
 END = "=== end of block ==="
 
-UPGRADE_STEPS: dict[str, tuple[tuple[str, str], ...]] = {}
+_LIST_FILES = ("javacluster grade --check", "javacluster grade --verbose --check")
+
+UPGRADE_STEPS: dict[str, tuple[tuple[str, str], ...]] = {
+    "docs/teach/first-exercise.md": (_LIST_FILES,),
+    "docs/teach/projects.md": (_LIST_FILES, _LIST_FILES),
+}
 """By page, the changelog's steps for today's command: a text, and what replaces its first occurrence."""
 
 REMOVED_LINES = (
     "warning: assignment.yml: rules: `java.util.Arrays.sort` has equivalents",
     "Students see the names and verdicts of all tests",
+    "src/main/java/shop/Item.java      fallback",
+    "1. points may depend on a use that protected tests forbid",
+    "affects: bob",
+    "a) the tests that it affects fail",
 )
 """The starts of documented lines that today's command no longer prints, as the changelog says."""
 

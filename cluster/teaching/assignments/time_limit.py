@@ -38,8 +38,8 @@ def advise_time_limit(grade: Grade, queue: JobQueue | None = None) -> Generator[
         return []
     limit_s = rubric.limits["cpu_s"]
     lines = [
-        f"An endless loop costs about {number(runs * limit_s)} s of CPU time for each submission: "
-        f"{pluralize(runs, 'run')} of {number(limit_s)} s"
+        f"An endless loop that is not found at once costs about {number(runs * limit_s)} s of CPU time for "
+        f"each submission: {pluralize(runs, 'run')} of {number(limit_s)} s"
     ]
     if not _may_suggest(grade, rubric, rubric.environment):
         return lines

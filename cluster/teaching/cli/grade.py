@@ -206,7 +206,7 @@ def grade(
             output.print_warnings([*unprinted, *retire_import_files(folder)])
             raise
         if rubric := grades[0].rubric:
-            output.print_students_files(rubric.assignment)
+            output.print_students_files(rubric)
             if verbose:
                 grade_check.print_files(rubric.assignment)
             warnings += list_notes(rubric.warnings)

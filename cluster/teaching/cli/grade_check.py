@@ -27,7 +27,7 @@ _RESULT_LENGTH_MAX = 70
 def print_check(grade: Grade, rubric: Rubric, *, verbose: bool) -> None:
     """Print what students write, what stays secret, the tests, and the result of the solution."""
     assignment = rubric.assignment
-    print_students_files(assignment)
+    print_students_files(rubric)
     click.echo(shown(f"  stays secret: {_describe_secrets(rubric)}"))
     if verbose:
         print_files(assignment)

@@ -57,12 +57,14 @@ def print_summary(assignment: Assignment, submissions: Sequence[Submission]) -> 
     click.echo(f"  layout: {assignment.layout}{release}")
 
 
-def print_students_files(assignment: Assignment) -> None:
+def print_students_files(rubric: Rubric) -> None:
     """Print the sources that students write."""
+    assignment = rubric.assignment
     starter = assignment.select(Role.STUDENT)
     paths = [source.path for source in starter if source.reason in _WRITTEN]
     supplied = assignment.list_types(*Role)
-    paths += sorted(name + ENDING for name in collect_types(read_solution(assignment)) - supplied)
+    written = collect_types(read_solution(assignment)) if assignment.solution else rubric.policy.simple_names
+    paths += sorted(name + ENDING for name in written - supplied)
     others = [source.path for source in starter if source.reason not in _WRITTEN]
     if names := [path.rpartition("/")[2] for path in paths or others]:
         more = f" and {len(names) - _NAMES_MAX} more" if len(names) > _NAMES_MAX else ""

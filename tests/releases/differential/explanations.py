@@ -12,4 +12,14 @@ EXPLANATIONS: tuple[Explanation, ...] = (
         r"^publish stdout: \+ The starter code earns [\d.]+ of [\d.]+ points",
         "The teacher sees whether the starter code has a part of the solution.",
     ),
+    Explanation(
+        "assignment+folders",
+        r"^check stdout: ",
+        "`grade --check` prints one screen for people. Its lists are behind `--verbose`, and in `--json`.",
+    ),
+    Explanation(
+        "assignment",
+        r"^grade stdout: [-+]   (students write|provided|provided if missing|libraries|data|decided by .*): ",
+        "`grade` names only the files that students write. `--verbose` has the roles of all files.",
+    ),
 )

@@ -184,18 +184,6 @@ PROBLEMS = {
         method('return (int) String.class.getMethod("length").invoke("ab");'),
         "solved",
     ),
-    "read-only data": Problem(
-        "writable_files",
-        "programs may change it",
-        {"KilnTest.java": HEATS, "log.txt": "", "assignment.yml": "files: [log.txt]"},
-        method('new java.io.FileWriter("log.txt").close(); return 2;'),
-    ),
-    "file that only submissions name": Problem(
-        "files",
-        "programs read it",
-        {"1.in": "", "1.out": "tea", "words.txt": "tea"},
-        program(f'{PRINT}(Files.readString(Path.of("words.txt")));'),
-    ),
     "tests that read their class files": Problem(
         "unprotected",
         "only without protection",
@@ -230,7 +218,7 @@ PROBLEMS = {
     ),
     "points of a package": Problem(
         "points",
-        "scoring does not cover",
+        "own scoring gives no points",
         {
             "problem.yaml": "name: Twice",
             "data/secret/1.in": "2",

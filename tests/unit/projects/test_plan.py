@@ -149,7 +149,8 @@ def test_grade_doubts_each_test_that_maven_and_test_overlook(tmp_path):
     made(tmp_path, **BANK, **UNUSUAL, **surefire(""))
     selected, (counted, warnings) = select_for_test(tmp_path), select_for_grade(tmp_path)
     assert (selected, counted - selected) == (ALL | {"GroupTest$In.a"}, {"Checks.named", "OuterTest$In.a"})
-    assert warnings[0].cause.endswith("skips tests for the name of their class: Checks.named, OuterTest$In.a")
+    assert warnings[0].code == "skipped_tests"
+    assert warnings[0].cause.endswith(": Checks.named, OuterTest$In.a")
 
 
 @pytest.mark.parametrize(("release", "fields"), [(26, {"version": 27, "release": 26}), (27, {"version": 27})])

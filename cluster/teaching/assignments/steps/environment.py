@@ -60,6 +60,7 @@ def prepare_environment(assignment: Assignment, runtimes: Runtimes) -> tuple[Ass
         unit=unit,
         missing_preview=missing_preview,
         share_jvm=runtimes.share_jvm,
+        checks_loops=runtimes.check_loops,
     )
 
 

@@ -97,7 +97,8 @@ def pin_provided_driver(assignment: Assignment, environment: Environment) -> Rou
             for name in candidates
         )
         cause = f"several classes have a `main`, so the tests could start any of {abbreviate(candidates)}"
-        return assignment.with_warnings(Doubt(cause, answers, code=codes.UNCLEAR_MAIN))
+        other = Answer("Start a class that students write: set `main_class` to its name")
+        return assignment.with_warnings(Doubt(cause, (*answers, other), code=codes.UNCLEAR_MAIN))
     return _pin(assignment, cases, drivers[0])
 
 

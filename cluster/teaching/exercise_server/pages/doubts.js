@@ -87,12 +87,16 @@ export function askDoubts(doubts, names = new Map()) {
   return { fields: asked.map(({ field }) => field), read: () => asked.flatMap(({ read }) => read()) };
 }
 
+/** @param {Answer} [answer] */
+const listConfirmed = (answer) =>
+  /** @type {{confirmed?: string[]}} */ (answer?.settings ?? {}).confirmed ?? [];
+
 /** Return the answers of two doubts with one cause. A confirmation holds for the students of both.
  * @type {(answers: Answer[], others: Answer[]) => Answer[]} */
 const mergeAnswers = (answers, others) =>
   answers.map((answer) => {
     const other = others.find(({ meaning }) => meaning === answer.meaning);
-    const confirmed = [...new Set([answer, other].flatMap((each) => each?.settings?.confirmed ?? []))];
+    const confirmed = [...new Set([...listConfirmed(answer), ...listConfirmed(other)])];
     return confirmed.length ? { ...answer, settings: { ...answer.settings, confirmed } } : answer;
   });
 

@@ -333,8 +333,8 @@ class Settings(Section, frozen=True):
             Stored exercises have it under this name, and 0.11.0 reads it there.
         trusted: further classes of yours that submissions may use, each with its package, and packages and
             classes of jars. Default: inferred.
-        writable_files: data files that may change while protected tests run, beside those that the solution
-            must change.
+        writable_files: data files that may change while protected tests run, beside those that change in
+            the solution's run. If the tests read no file themselves, all data files may change.
         submitted_classes: all classes that students write. Only these can hide a class of the JDK or replace
             one of a jar. Default: those of the solution and the starter code.
         rules: APIs that submissions must not use.

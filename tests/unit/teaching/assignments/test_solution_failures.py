@@ -19,4 +19,4 @@ def test_publish_counts_one_test_in_the_singular_and_marks_its_warnings(url, tmp
     assert result.stdout.splitlines()[0].endswith(": 1 test, 0 hidden, protected; 1 point")
     _start, cost, *warnings = result.stderr.splitlines()
     assert {line.partition(":")[0] for line in warnings} == {"warning"}
-    assert cost.startswith("An endless loop costs")
+    assert cost.startswith("An endless loop")
