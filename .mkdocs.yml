@@ -139,6 +139,7 @@ nav:
       - Failure model: internals/failure-model.md
       - Scheduling: internals/scheduling.md
       - The Java engine: internals/engine.md
+      - Endless loops: internals/endless-loops.md
       - Sandbox: internals/sandbox.md
       - Testing: internals/testing.md
       - Releasing: internals/releasing.md

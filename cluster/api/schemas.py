@@ -1085,6 +1085,7 @@ class Runtimes(msgspec.Struct, frozen=True):
         default_java: feature release of the default JDK; null if each node has its own.
         share_jvm: whether the tests of a program may share a JVM.
         display: always true, because each gateway accepts `display`. The pages of 0.11.0 ask for this field.
+        check_loops: true if the gateway accepts `check_loops`, as all do since 0.12.0.
         preparations: what programs of this gateway wait for now, as text for people, such as
             `Java 25 is being prepared for its first use`.
     """
@@ -1097,6 +1098,7 @@ class Runtimes(msgspec.Struct, frozen=True):
     libraries: tuple[LibraryInfo, ...] = ()
     share_jvm: bool = False
     display: bool = False
+    check_loops: bool = False
     preparations: tuple[str, ...] = ()
 
 

@@ -11,7 +11,7 @@ import re
 LOOP_DETAIL = "loop"
 """`Run.detail` after a proof. A unit test has no detail, and only its message shows the proof."""
 
-UNEXPLAINED = "A loop outside the submission never ends."
+UNEXPLAINED = "A loop never ends."
 """Replaces an explanation that would show the variables of somebody else's code."""
 
 _EXPLANATION = re.compile(r"The loop in line \d+ never ends: ")

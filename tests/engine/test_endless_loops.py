@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from importlib import resources
 
 import pytest
 from msgspec.structs import replace
@@ -144,12 +145,14 @@ ENDING = {
         "",
     ),
     "boxes that are compared by identity": (
-        "Integer a = 0, b = 0; int n = -9000; while (a == b) { if (n < 1000) n++; a = n / 200 > 0 ? n : 0; b = +a; }",
+        """Integer a = 0, b = 0; int n = -9000;
+        while (a == b) { if (n < 1000) n++; a = n / 200 > 0 ? n : 0; b = +a; }""",
         "",
     ),
     "variables without a value, in labels, cases and lambdas": (
         """int late; String text; int n = 3000; switch (args.length) { case 1: int skipped; default:
-            outer: while (n > 0 && (late = n) > 0) { skipped = n; text = "" + late; n -= text.isEmpty() ? 0 : 1;
+            outer: while (n > 0 && (late = n) > 0) { skipped = n; text = "" + late;
+                n -= text.isEmpty() ? 0 : 1;
                 if (n < 0) { Runnable r = () -> { int k = 0; while (k > 0) { } }; continue outer; } } }
         String[] names = {null}; String name = names[0]; name.length();""",
         "",
@@ -165,7 +168,9 @@ ENDING = {
 }
 
 
-@pytest.mark.parametrize("name", ENDING)
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[pytest.mark.lengthy] * ("too large" in name)) for name in ENDING]
+)
 def test_a_loop_that_only_looks_endless_behaves_as_without_checks(java: JavaDriver, name: str) -> None:
     (run,) = _compare(java, _main(*ENDING[name]))
     assert run.verdict in {Verdict.OK, Verdict.RUNTIME_ERROR}
@@ -228,6 +233,18 @@ def test_junit_4_needs_not_wait_for_its_timers(java: JavaDriver, protected: bool
         @Test public void even() { assertEquals(2, Halves.count(4)); }"""
     outcome = _test(java, members, imports=JUNIT4, fields="static int calls;", protected=protected)
     assert _list_proofs(outcome) == {"odd": "proof", "nested": "proof", "even": "passed"}
+
+
+def test_a_loop_that_fills_a_string_is_proved_behind_the_driver_of_calls(java: JavaDriver) -> None:
+    driver = resources.files("cluster.teaching.scoring.tasks").joinpath("GradedCalls.java").read_text()
+    call = "if (number == 0) return Main.stars(3);"
+    members = 'static String stars(int n) { String s = ""; while (n > 0) s += "*"; return s; }'
+    sources = (
+        Source("GradedCalls.java", driver.replace("/* calls */", call)),
+        Source("Main.java", _main("", members)),
+    )
+    program = Program(sources, "GradedCalls", (Input(("0",)),), LIMITS, options=CHECKED)
+    assert [run.detail for run in _run(java, program)] == [LOOP_DETAIL]
 
 
 def test_a_later_test_gets_the_static_fields_that_a_time_limit_would_leave(java: JavaDriver) -> None:

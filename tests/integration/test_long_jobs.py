@@ -8,6 +8,7 @@ import pytest
 from cluster.client import Client, Verdict
 from tests.integration.live import eventually, live_cluster
 from tests.support.programs.holds import Hold
+from tests.support.programs.loops import UNPROVABLE_LOOP
 
 PATIENT = {"wall_s": 120, "cpu_s": 20}
 COMPUTE = "for (long end = System.nanoTime() + %d_000_000L; System.nanoTime() < end;) {}"
@@ -72,7 +73,7 @@ def test_t4_a_dialogue_passes_after_each_input(client):
 
 
 def test_t4_a_dialogue_that_loops_after_its_input_leaves_the_express_slot_and_gets_its_verdict(client):
-    source = program("System.out.print('?'); System.in.read(); while (a != null) {}")
+    source = program(f"System.out.print('?'); System.in.read(); {UNPROVABLE_LOOP}")
     with client.connect(source, limits={"cpu_s": 3, "wall_s": 60}) as dialogue:
         assert dialogue.read() == "?"
         with blocked(client):

@@ -46,7 +46,7 @@ def test_a_class_plays_all_scenes_with_an_own_assignment(command, tmp_path, monk
     ran = CliRunner().invoke(
         main, [*command, "--assignment", str(tmp_path), "--json"], catch_exceptions=False
     )
-    assert "An endless loop costs about 1 s" in ran.stderr
+    assert "costs about 1 s" in ran.stderr
     assert "submit, " in ran.stderr
     report = json.loads(ran.stdout)["exam"]
     steps = {

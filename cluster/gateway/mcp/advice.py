@@ -12,6 +12,7 @@ from cluster.gateway.mcp.long_texts import COMPILER_MAX, MESSAGE_MAX, truncate_m
 from cluster.gateway.mcp.stack_traces import find_location, list_causes
 from cluster.source.lexer import strip_code
 from cluster.wire import hints
+from cluster.wire.endless_loops import LOOP_DETAIL
 from cluster.wire.hints import Hint
 from cluster.wire.jobs import Diagnostic, Verdict
 from cluster.wire.windows import Display
@@ -141,6 +142,9 @@ def summarize_failure(run: RunResult, sources: Mapping[str, str]) -> str:
     """Return where and why a run failed, and what may help."""
     message = truncate_middle(run.message, MESSAGE_MAX)
     match run.verdict:
+        case Verdict.TIME_LIMIT if run.detail == LOOP_DETAIL:
+            location = find_location(run.stack or "", sources)
+            return join_sentences(message, location and f"The program was stopped at {location}")
         case Verdict.TIME_LIMIT:
             location = find_location(run.stack or "", sources)
             return join_sentences(

@@ -15,6 +15,7 @@ from cluster.gateway.mcp.long_texts import COMPILER_MAX, MESSAGE_MAX, collapse_j
 from cluster.gateway.mcp.returned_files import format_files, format_windows
 from cluster.gateway.mcp.stack_traces import find_location, list_causes
 from cluster.limits import MIB
+from cluster.wire.endless_loops import has_explanation
 from cluster.wire.hints import OTHER_MAIN
 from cluster.wire.jobs import IGNORED_TEST_CODE, TestVerdict, Verdict
 
@@ -102,7 +103,8 @@ def format_junit_result(
         if advice.list_errors(result) or any(test.verdict is TestVerdict.COMPILE_ERROR for test in tests):
             left_out = "What does not compile was left out, with the tests that need it."
             summary = advice.join_sentences(summary, left_out, advice.advise_on_errors(result))
-        if any(test.verdict is TestVerdict.TIME_LIMIT for test in tests):
+        timeouts = [test for test in tests if test.verdict is TestVerdict.TIME_LIMIT]
+        if not all(has_explanation(test.message) for test in timeouts):
             summary += " For a test that ran too long, look for a loop that does not end, or pass `time_s`."
         summary = "\n".join((advice.add_window_hints(summary, result), *_list_test_warnings(result)))
     elif result.verdict is Verdict.COMPILE_ERROR:

@@ -30,6 +30,7 @@ def runtimes_of(view: ClusterView, settings: GatewaySettings, default: Limits, m
         ),
         share_jvm=settings.share_jvm,
         display=True,
+        check_loops=True,
         limits=LimitsInfo(**msgspec.structs.asdict(default)),
         request=RequestLimits(
             settings.request_bytes,

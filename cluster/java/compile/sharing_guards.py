@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Generator, Mapping
 
 from cluster.java.compile.bytecode import DUP, CannotInsert, Hook, Member, insert_hooks, redirect_members
-from cluster.java.compile.references import JDK_PACKAGES
+from cluster.java.compile.references import JDK_PACKAGES, LOOP_WATCH
 from cluster.java.compile.shareable import find_shared_rule
 
 _GUARDS = b"javacluster/internal/Guards"
@@ -53,7 +53,7 @@ def _guard_member(member: Member) -> Hook | None:
         return _HASH_CODE
     if member == _TIME_OF_DAY:
         return _CLOCK
-    if not member.owner.startswith(JDK_PACKAGES):
+    if member.owner == LOOP_WATCH or not member.owner.startswith(JDK_PACKAGES):
         return None
     rule = find_shared_rule(member.owner)
     if rule is None or not rule.match(member.signature):

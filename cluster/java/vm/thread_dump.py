@@ -18,7 +18,8 @@ STACK_MAX = 2000
 _BEGIN = b"Full thread dump "
 _END = b"\nJNI global ref"
 _LINE_MAX = 500
-_TRACE_HOOKS = "javacluster.trace.Hooks."
+_HOOKS = ("javacluster.trace.Hooks.", "javacluster.loops.LoopWatch.")
+"""The classes that the worker's own additions to a program call."""
 _THREAD = re.compile(r'"(.*)" ')
 _STATE = re.compile(r" +java\.lang\.Thread\.State: (\w+)")
 _FRAME = re.compile(r"\tat ([^\s(]+)\((?:([\w.]+)(?:@[^/()]*)?/)?([^()]*)\)")
@@ -51,7 +52,7 @@ def _describe_thread(text: str, classes: Container[str]) -> Iterator[str]:
     name = _THREAD.match(lines[0])
     state = _STATE.match("".join(lines[1:2]))
     frames = [frame for line in lines if (frame := _FRAME.fullmatch(line))]
-    hooks = [index for index, frame in enumerate(frames) if frame[1].startswith(_TRACE_HOOKS)]
+    hooks = [index for index, frame in enumerate(frames) if frame[1].startswith(_HOOKS)]
     frames = frames[max(hooks, default=-1) + 1 :]
     own = [
         index

@@ -72,7 +72,7 @@ SINGLES = {
     "broken-neighbour": ({"App.java": _MAIN % "int Other = 1;", "Other.java": "class Other {"}, ()),
     "utf-16": ({"App.java": (_MAIN % 'System.out.println("ä");').encode("utf-16")}, ()),
     "output-limit": (
-        {"App.java": _MAIN % 'while (true) System.out.print("x");'},
+        {"App.java": _MAIN % 'for (long n = 0; n >= 0; n++) System.out.print("x");'},
         ("--limit=output_bytes=1024",),
     ),
     "assertion": ({"App.java": _MAIN % 'assert args.length > 0 : "none";'}, ("--assertions",)),

@@ -144,7 +144,9 @@ class Box {
     Box next;
     static Box chain(int length) {
         Box first = null;
-        for (int i = length; i >= 0; i--) { Box box = new Box(); box.number = i; box.next = first; first = box; }
+        for (int i = length; i >= 0; i--) {
+            Box box = new Box(); box.number = i; box.next = first; first = box;
+        }
         return first;
     }
     void raise(int step) { number += step; }

@@ -35,11 +35,11 @@ final class LoopFacts extends TreeScanner {
 
     /** APIs that neither catch the errors of the code that they call, nor start threads. */
     private static final Pattern HARMLESS = Pattern.compile("""
-            java\\.(?!lang\\.(?:Runtime$|Thread|Error$|Throwable$|\\w*(?:Assertion|Machine|Memory|Overflow)Error$))
+            java\\.(?!lang\\.(?:Runtime$|Thread|Error$|Throwable$|\\w*(?:Machine|Memory|Overflow)Error$))
                    (?!util\\.(?:ServiceLoader|Timer))
                    (?:io|lang|lang\\.annotation|math|nio\\.(?:charset|file)|text|time(?:\\.\\w+)?|util
                       |util\\.(?:concurrent\\.atomic|function|random|regex|stream))\\.[^.]+
-            | java\\.util\\.concurrent\\.(?:ThreadLocalRandom|TimeUnit)
+            | java\\.lang\\.reflect\\.(?:Array|Field|Modifier) | java\\.util\\.concurrent\\.(?:ThreadLocalRandom|TimeUnit)
             """, Pattern.COMMENTS);
 
     /** The parts of JUnit that tests use without handling failures themselves. */
@@ -73,8 +73,11 @@ final class LoopFacts extends TreeScanner {
     /** No loop of this program may have a check. */
     boolean excludesChecks;
 
-    /** The sources may go on after an error, such as a full heap or the timeout of a test. */
-    boolean handlesErrors;
+    /** The sources may go on after any error, such as a full heap. */
+    private boolean handlesErrors;
+
+    /** The sources may catch a failed assertion, which is how Jupiter reports some timeouts. */
+    private boolean handlesFailures;
 
     /** Classes without a source may call the program's classes, or extend them. */
     boolean hasUnknownCode;
@@ -95,7 +98,7 @@ final class LoopFacts extends TreeScanner {
         program.forEach(unit -> scan(unit.getTypeDecls()));  // an import alone does nothing
         mentioned.removeAll(classes);
         mentioned.forEach(this::classify);
-        keepsState |= this.hasUnknownCode || handlesErrors || !withInitialiser.isEmpty();
+        keepsState |= this.hasUnknownCode || handlesTimeouts() || !withInitialiser.isEmpty();
     }
 
     private void classify(Symbol type) {
@@ -106,6 +109,7 @@ final class LoopFacts extends TreeScanner {
         excludesChecks |= EXCLUDES_CHECKS.matcher(name).matches();
         startsThreads |= STARTS_THREADS.matcher(name).matches();
         keepsState |= KEEPS_STATE.matcher(name).matches();
+        handlesFailures |= name.equals("java.lang.AssertionError");
         boolean isKnown = HARMLESS.matcher(name).matches() || hasTests && HARMLESS_IN_TESTS.matcher(name).matches();
         if (!isKnown && (type.flags() & Flags.ANNOTATION) == 0) {
             boolean isLibrary = !name.startsWith("java.") && !name.startsWith("javax.");
@@ -127,6 +131,17 @@ final class LoopFacts extends TreeScanner {
             noteMention(creation.constructor);
         } else if (tree instanceof JCTree.JCIdent || tree instanceof JCTree.JCFieldAccess) {
             noteMention(TreeInfo.symbol(tree));
+        }
+    }
+
+    /** Only throwing an error handles none, so the class in {@code throw new Error()} does not count. */
+    @Override
+    public void visitThrow(JCTree.JCThrow tree) {
+        boolean isOfJdk = tree.expr.type.tsym.packge().getQualifiedName().contentEquals("java.lang");
+        if (tree.expr instanceof JCTree.JCNewClass creation && creation.def == null && isOfJdk) {
+            scan(creation.args);
+        } else {
+            super.visitThrow(tree);
         }
     }
 
@@ -187,7 +202,12 @@ final class LoopFacts extends TreeScanner {
     public void visitMethodDef(JCTree.JCMethodDecl tree) {
         methods.computeIfAbsent(tree.name, name -> new ArrayList<>()).add(tree);
         excludesChecks |= tree.name.contentEquals("finalize") || (tree.sym.flags() & Flags.NATIVE) != 0;
-        super.visitMethodDef(tree);
+        scan(tree.mods);  // all but the `throws` clause, which handles no error
+        scan(tree.restype);
+        scan(tree.typarams);
+        scan(tree.params);
+        scan(tree.defaultValue);
+        scan(tree.body);
     }
 
     @Override
@@ -199,6 +219,11 @@ final class LoopFacts extends TreeScanner {
     /** Whether a loop that fills the heap may end without ending the program. */
     boolean survivesFullHeap() {
         return handlesErrors || hasUnknownCode;
+    }
+
+    /** Whether a test may pass although JUnit's timer has expired. */
+    boolean handlesTimeouts() {
+        return handlesErrors || handlesFailures;
     }
 
     /** Whether a Scanner may call code other than the JDK's. */

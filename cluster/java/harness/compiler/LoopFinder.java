@@ -170,7 +170,7 @@ final class LoopFinder extends TreeScanner {
     }
 
     private int encodeFacts() {
-        return (facts.handlesErrors ? LoopWatch.HANDLES_ERRORS : 0)
+        return (facts.handlesTimeouts() ? LoopWatch.HANDLES_TIMEOUTS : 0)
                 | (facts.survivesFullHeap() ? LoopWatch.SURVIVES_FULL_HEAP : 0)
                 | (facts.startsThreads ? LoopWatch.STARTS_THREADS : 0)
                 | (facts.keepsState ? LoopWatch.KEEPS_STATE : 0);

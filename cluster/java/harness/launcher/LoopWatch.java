@@ -19,7 +19,7 @@ public final class LoopWatch {
     public static final int STRIDE = 127;
 
     // The facts about a program; LoopFacts describes them.
-    public static final int HANDLES_ERRORS = 1;
+    public static final int HANDLES_TIMEOUTS = 1;
     public static final int SURVIVES_FULL_HEAP = 2;
     public static final int STARTS_THREADS = 4;
     public static final int KEEPS_STATE = 8;

@@ -115,7 +115,7 @@ public final class Loops {
         if (threads.isMain()) {
             return part == WHOLE_TEST && !keepsState ? Stop.FAIL_TEST : Stop.END_RUN;
         }
-        if (part == NO_TEST || period.has(LoopWatch.HANDLES_ERRORS) || !threads.mayBeTimed()) {
+        if (part == NO_TEST || period.has(LoopWatch.HANDLES_TIMEOUTS) || !threads.mayBeTimed()) {
             return Stop.NOT_AT_ALL;
         }
         if (setting == Setting.PROTECTED_TESTS && keepsState) {
@@ -127,7 +127,7 @@ public final class Loops {
     private boolean isAlone(LoopPeriod period) {
         boolean hasJunit = setting == Setting.UNIT_TESTS || setting == Setting.PROTECTED_TESTS;
         while (!threads.isAlone(hasJunit && !period.has(LoopWatch.STARTS_THREADS))) {
-            if (!hasJunit || period.has(LoopWatch.HANDLES_ERRORS) || ++waits > WAITS_MAX) {
+            if (!hasJunit || period.has(LoopWatch.HANDLES_TIMEOUTS) || ++waits > WAITS_MAX) {
                 return false;
             }
             LockSupport.parkNanos(WAIT_NS);

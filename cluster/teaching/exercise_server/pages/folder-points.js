@@ -59,7 +59,7 @@ export class FolderPoints {
         drawLimit(
           "cpu_s",
           "Time limit",
-          "Seconds of CPU time for each test. An endless loop runs this long.",
+          "Seconds of CPU time for each test. An endless loop may run this long.",
         ),
         values.limits?.wall_s
           ? drawLimit("wall_s", "Elapsed time", "Seconds for each test, with waits.")

@@ -206,6 +206,9 @@ class Tasks:
         )
         request = drop_unsupported(request, shares_jvm=self._environment.share_jvm)
         key = hash_json([self._identity, request, limit_s, rerun])
+        # A judge's times and verdicts are those of a plain run. The key is the same with each gateway.
+        if self._environment.checks_loops:
+            request = replace(request, check_loops=False)
         validators = self._validators
         interaction = None
         if validators and self._problem.interactive:

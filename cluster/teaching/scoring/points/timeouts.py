@@ -14,6 +14,7 @@ import attrs
 from cluster.teaching.scoring.model.assignment import Assignment, Role
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
+from cluster.wire.endless_loops import UNEXPLAINED, has_explanation
 
 _FRAME = re.compile(r"^\tat [^\s(/]+\(([^\s():]{1,200}\.java):([1-9]\d{0,8})\)$", re.MULTILINE)
 """A frame outside the JDK, whose frames have a module and a slash."""
@@ -40,12 +41,20 @@ def find_own_line(stack: str, own_files: Set[str]) -> str:
 
 
 def locate_timeouts(grade: Grade, assignment: Assignment, paths: Iterable[str]) -> Grade:
-    """Set the `location` of each test that has timed out or crashed, given the paths of the sources."""
+    """Set the `location` of each test that has timed out or crashed, given the paths of the sources.
+
+    The explanation of an endless loop shows variables, so it stays only if the loop is in these sources.
+    """
     own_files = select_own_files(assignment, paths)
 
     def locate(test: Test) -> Test:
         if test.verdict not in {Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR}:
             return test
-        return attrs.evolve(test, location=find_own_line(test.stack or test.trace, own_files))
+        stack = test.stack or test.trace
+        if test.verdict == Verdict.TIME_LIMIT and has_explanation(test.message):
+            loop = _FRAME.fullmatch("".join(stack.splitlines()[1:2]))
+            if loop is None or loop[1] not in own_files:
+                test = attrs.evolve(test, message=UNEXPLAINED)
+        return attrs.evolve(test, location=find_own_line(stack, own_files))
 
     return attrs.evolve(grade, tests=tuple(map(locate, grade.tests)))

@@ -44,6 +44,7 @@ def test_everything_that_may_be_asked_for() -> None:
         lint=("all", "-serial"),
         parameters=True,
         stack_bytes=64 * MIB,
+        checks_loops=True,
     )
 
 
@@ -71,8 +72,9 @@ def test_what_is_no_single_version_is_refused(version: float | str) -> None:
 
 
 def test_preview_features_are_those_of_the_jdk_itself() -> None:
-    assert asked(java={"preview": True}) == Options(preview=True)
-    assert asked(java={"preview": True, "release": 21}) == Options(preview=True, release=21, java=21)
+    assert asked(java={"preview": True}) == Options(preview=True, checks_loops=True)
+    of_release = Options(preview=True, release=21, java=21, checks_loops=True)
+    assert asked(java={"preview": True, "release": 21}) == of_release
     assert asked(java={"preview": True, "release": 21, "version": 21}).java == 21
     path, text = refused(java={"preview": True, "release": 17, "version": 21})
     assert (path, "set it to 21" in text) == ("$.java.preview", True)

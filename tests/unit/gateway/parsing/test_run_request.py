@@ -17,12 +17,13 @@ from cluster.gateway.parsing.run_request import program_of, read_request
 from cluster.gateway.parsing.tests_request import OUTPUTS_MAX, STREAMS
 from cluster.gateway.problems import HttpProblem
 from cluster.limits import FRAME_MAX, HIGHEST, Limits
-from cluster.wire.jobs import Input, Program, Source
+from cluster.wire.jobs import Input, Options, Program, Source
 from tests.support.gateway.run_requests import CAPS, SOURCE, read, refused
 
 
 def test_source_alone_is_a_program_with_the_gateways_limits() -> None:
-    assert read({"source": SOURCE}) == Program((Source("", SOURCE),), limits=CAPS)
+    options = Options(checks_loops=True)
+    assert read({"source": SOURCE}) == Program((Source("", SOURCE),), limits=CAPS, options=options)
 
 
 def test_everything_that_may_be_asked_for() -> None:

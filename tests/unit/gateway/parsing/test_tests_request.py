@@ -267,4 +267,4 @@ def test_all_sources_of_a_request_count() -> None:
     ],
 )
 def test_only_an_explicit_false_turns_off_the_assertions_of_unit_tests(fields, options) -> None:
-    assert read(**fields).options == options
+    assert read(**fields, check_loops=False).options == options

@@ -30,7 +30,8 @@ NOBODY = "f" * 32
 
 def test_a_run_responds_with_the_whole_result(gateway: Gateway) -> None:
     sent = post(gateway, "/v1/run")
-    assert gateway.arrived().program == Program((Source("", "class A {}"),))
+    options = Options(checks_loops=True)
+    assert gateway.arrived().program == Program((Source("", "class A {}"),), options=options)
     gateway.answer(returned(b"hello"))
     response, body = gateway.result(sent)
     result = json.loads(body)
@@ -144,10 +145,10 @@ def test_a_client_may_decline_the_cache(gateway: Gateway) -> None:
 @pytest.mark.parametrize("path", ["/v1/run", "/v1/jobs"])
 def test_what_no_worker_has_is_refused_with_its_place_in_the_request(gateway: Gateway, path: str) -> None:
     refusal = Refusal(RefusalReason.UNSUPPORTED, "no worker has Java 99", option="java.version")
-    gateway.jobs.unsupported = lambda program: refusal if program.options == Options(java=99) else None
+    gateway.jobs.unsupported = lambda program: refusal if program.options.java == 99 else None
     sent = post(gateway, path, b'{"source":"class A {}","java":{"version":99}}')
     if path == "/v1/run":  # the core refuses it; a job is refused before it is stored
-        assert gateway.arrived().program.options == Options(java=99)
+        assert gateway.arrived().program.options == Options(java=99, checks_loops=True)
         gateway.answer(refusal)
     response, body = gateway.result(sent)
     assert (response.code, header(response, "Retry-After")) == (422, None)

@@ -18,7 +18,10 @@ from cluster.teaching.scoring.points.scorer import score
 SOLUTION = (File.of("Main.java", b"class Main { }").as_entry("Main.java"),)
 ASSIGNMENT = Assignment("Twice", Settings(), "plain folder", (), (Case("1"), Case("2")), solution=SOLUTION)
 ENVIRONMENT = Environment(JavaSettings(), "", 100)
-COST = "An endless loop costs about 10 s of CPU time for each submission: 2 runs of 5 s"
+COST = (
+    "An endless loop that is not found at once costs about 10 s of CPU time for each submission: "
+    "2 runs of 5 s"
+)
 
 
 def advise(cpu_s, verdict=Verdict.OK, assignment=ASSIGNMENT, environment=ENVIRONMENT):

@@ -10,6 +10,6 @@ hidden: [decrementAtZeroIsRefused]
 # points: {decrementAtZeroIsRefused: 2}
 # out_of: 10
 
-# The CPU time of each test, in seconds. An endless loop runs this long.
+# The CPU time of each test, in seconds. An endless loop may run this long.
 limits:
   cpu_s: 5

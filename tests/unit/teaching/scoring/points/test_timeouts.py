@@ -53,3 +53,17 @@ def test_a_student_gets_no_stack_and_no_location_of_a_hidden_test(report):
     assert (
         not locate_timeouts(attrs.evolve(grade, tests=(failed,)), ASSIGNMENT, ["Bank.java"]).tests[0].location
     )
+
+
+@pytest.mark.parametrize(("file", "is_shown"), [("Bank.java", True), ("Oracle.java", False)])
+def test_a_student_gets_the_variables_only_of_an_own_loop_in_a_visible_test(file, is_shown):
+    rubric = Rubric(ASSIGNMENT, build_items(ASSIGNMENT, None, is_solution=False))
+    stack = dump(f"Loop.run({file}:7)", "Bank.main(Bank.java:2)")
+    runs = tuple(
+        CaseResult(Verdict.TIME_LIMIT, message=f"The loop in line 7 never ends: `n` stays {n}.", stack=stack)
+        for n in (1234, 4711)
+    )
+    grade = score(rubric, Submission(Student("Ann"), ()), [ProgramOutcome(Verdict.TIME_LIMIT, runs=runs)], ())
+    text = feedback(locate_timeouts(grade, ASSIGNMENT, ["Bank.java", "Oracle.java"]), "Bank")
+    assert ("1234" in text) == is_shown
+    assert "4711" not in text
