@@ -33,6 +33,7 @@ class UsedFile(msgspec.Struct, frozen=True):
     """The first use of this kind of a file or a folder, by the program or by other code.
 
     Attributes:
+        kind: what happened to it.
         path: relative to the working directory, which is `.` itself. A resource has the path of its file.
         file, line: the place in the program; empty and 0 if only the tests or a library were running.
     """

@@ -231,7 +231,7 @@ _DEPUTIES = (
             _PATCH,
         ),
         OPEN,
-        "java.io.ObjectInputStream.readObject",
+        "java.io.ObjectInputStream",
     ),
     Forgery(
         "H-U12",

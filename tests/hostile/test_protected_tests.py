@@ -57,9 +57,9 @@ def test_reasons_beyond_the_limit_keep_libraries_and_name_a_test_class_first(jav
     calls = " ".join(
         f"new javax.swing.J{key}().get{name}();" for key in keys for name in ("X", "Y", "Width", "Height")
     )
-    body = f"{calls}\norg.junit.jupiter.api.Assertions.fail(); return 7;"
+    body = f"{calls}\norg.junit.jupiter.api.Assumptions.abort(); return 7;"
     outcome = submit(java, calc(body, "class Copy { int seen = CalcTest.WANT; }"), suite(), protected=True)
-    assert "org.junit.jupiter.api.Assertions" in {each.api for each in outcome.unverified}
+    assert "org.junit.jupiter.api.Assumptions" in {each.api for each in outcome.unverified}
     assert outcome.message.index("CalcTest") < outcome.message.index("javax.swing")
 
 
@@ -232,7 +232,7 @@ def test_protected_submission_reads_resources_but_neither_tests_nor_new_classes(
     [
         'Files.delete(Path.of("want.txt")); Files.writeString(Path.of("want.txt"), "0");',
         'Files.writeString(Path.of("want.txt"), "0");',
-        'new File("data").renameTo(new File("old")); new File("old").renameTo(new File("data"));',
+        'new File("data/more.txt").setLastModified(0);',
     ],
 )
 def test_change_of_the_tests_data_fails_only_that_test(java, change):

@@ -24,6 +24,7 @@ TEXT = "x" * TEXT_MAX
 UNCOUNTED = {
     # Words of the worker or of javac, which no program chooses.
     *("compilation.entry", "compilation.java", "host_fault", "retries.cause", "missing"),
+    "compilation.missing_package",
     *("compilation.diagnostics.severity", "compilation.diagnostics.code", "query.diagnostics.code"),
     *("compilation.hints.code", "compilation.hints.remedy", "query.hints.code", "query.hints.remedy"),
     # Names from the request or its libraries, so the limits of requests bound them.
@@ -58,6 +59,9 @@ LIMITS = {
     "java/unit_tests/integrity.py _NAME_MAX": "unverified.file unverified.api unverified.others.file",
     "java/unit_tests/results.py EVIDENCE_MAX": "unit_tests.stderr unit_tests.stack",
     "java/unit_tests/results.py NAMES_MAX": "variants.tests.test_class variants.tests.name",
+    "java/vm/file_log.py _REPORT_MAX": (
+        "runs.file_uses.path runs.file_uses.file file_uses.path file_uses.file"
+    ),
     "java/vm/thread_dump.py STACK_MAX": "runs.stack",
     "limits.py output_bytes": "runs.value runs.stdout runs.stderr unit_tests.stdout",
     # These repeat names from the request, and nothing cuts them further.
@@ -73,13 +77,16 @@ LIMITS = {
 """Each limit by its file in `cluster` and its name, with the texts of a `JobResult` that it bounds."""
 
 CODES = {
-    *("compilation.entry", "compilation.java", "runs.detail", "host_fault"),
+    *("compilation.entry", "compilation.java", "compilation.missing_package", "runs.detail", "host_fault"),
     *("compilation.diagnostics.severity", "compilation.diagnostics.code", "query.diagnostics.code"),
     *("compilation.hints.code", "compilation.hints.remedy", "query.hints.code", "query.hints.remedy"),
 }
 """The texts that are constants of the worker or of its JDK, and so need no limit."""
 
-UNREPORTED = ("query.", "missing", "retries.", "host_fault", "runs.files.data", "compilation.hints.remedy")
+UNREPORTED = (
+    *("query.", "missing", "retries.", "host_fault", "runs.files.data"),
+    *("compilation.hints.remedy", "compilation.missing_package"),
+)
 """The beginnings of the texts that a `ProgramResult` lacks, or has in another form."""
 
 UNDESCRIBED = {
@@ -91,7 +98,7 @@ UNDESCRIBED = {
 
 UNMERGED = {
     # A program with these is not divided.
-    *("unit_tests", "left_out", "query", "unverified", "variants", "trace", "opened_files"),
+    *("unit_tests", "left_out", "query", "unverified", "variants", "trace", "opened_files", "file_uses"),
     # The first shard stands for all; for the times, the earliest does.
     *("worker", "missing", "points_max", "preparing", "retries", "request_fault", "queue_s", "transfer_s"),
 }

@@ -32,7 +32,7 @@ def list_secret_files(tests: UnitTests) -> list[str]:
     with_tests = {source.text for source in tests.sources if declares_tests(source.text)}
     helpers = {source.text for source in tests.sources} - with_tests
     # A program that needs such a file fails visibly. One that reads its expected values would pass unnoticed.
-    return list_tests_own(sorted(with_tests), helpers, names, with_listed=True)
+    return list_tests_own(sorted(with_tests), helpers, names)
 
 
 def list_locked(tests: UnitTests) -> list[str]:

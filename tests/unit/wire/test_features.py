@@ -6,7 +6,17 @@ import pytest
 
 from cluster.version import LEVEL
 from cluster.wire.features import check_release, level_need, list_needs
-from cluster.wire.jobs import Helper, Judging, Options, Program, Source, UnitTests, Upload
+from cluster.wire.jobs import (
+    EMPTY_FOLDER,
+    DataFile,
+    Helper,
+    Judging,
+    Options,
+    Program,
+    Source,
+    UnitTests,
+    Upload,
+)
 
 
 def test_a_job_needs_the_jdk_and_the_libraries_of_its_checker() -> None:
@@ -26,6 +36,11 @@ def test_a_job_needs_the_jdk_and_the_libraries_of_its_checker() -> None:
         ({"uploads": (Upload("stdin", "a"), Upload("stdin", "b"))}, ("large-inputs",)),
         ({"uploads": (Upload("files", "a", jar=True),)}, ("jars",)),
         ({"unit_tests": UnitTests(protected=True)}, ("unit-tests",)),
+        ({"options": Options(watches_files=True)}, (level_need(LEVEL),)),
+        (
+            {"unit_tests": UnitTests(files=(DataFile(f"out/{EMPTY_FOLDER}", b""),))},
+            ("unit-tests", level_need(LEVEL)),
+        ),
     ],
 )
 def test_a_job_needs_only_what_changes_its_route(fields, needs):
