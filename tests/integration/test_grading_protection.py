@@ -220,11 +220,13 @@ def test_only_the_data_files_that_the_solution_writes_are_writable(grade):
         " return n * n;"
     )
     forges = calc(f"""{files % ("delete", '"want.txt"')}; return n * n;""")
-    task = {"CalcTest.java": HEADER + TWO_TESTS, "out/last.txt": "0", "want.txt": "4"}
+    reads = f"""Integer.parseInt({files % ("readString", '"want.txt"')}),"""
+    task = {"CalcTest.java": HEADER + TWO_TESTS.replace("4,", reads), "out/last.txt": "0", "want.txt": "4"}
     task |= {"solution/Calc.java": saves, "solution/Store.java": f"class Store {{ {SAVES} }}"}
     students = {"ann": {"Calc.java": saves}, "bo": {"Calc.java": forges}}
     grades = grade(task, "files: [out, want.txt]", **students)
-    assert (grades["ann"].points, grades["bo"].points) == (2, 0)
+    assert (grades["ann"].points, grades["bo"].points) == (2, None)
+    assert [each.points for each in grades["bo"].doubts[0].evidence] == [0]
     assert grades["ann"].rubric.policy.writable == ("out/last.txt",)
 
 
@@ -236,7 +238,8 @@ def test_a_submission_reads_the_input_file_but_not_the_expected_one(grade):
     task = {"CalcTest.java": HEADER + test, "solution/Calc.java": honest, "given1": "3", "want1": "9"}
     spy = calc(f"""return {read % '"want1"'};""")
     grades = grade(task | {"notes.txt": "?"}, ann={"Calc.java": honest}, bo={"Calc.java": spy})
-    assert (grades["ann"].points, grades["bo"].points) == (1, 0)
+    assert (grades["ann"].points, grades["bo"].points) == (1, None)
+    assert [each.points for each in grades["bo"].doubts[0].evidence] == [0]
     assert grades["ann"].rubric.assignment.data_paths == {"given1", "want1"}
 
 

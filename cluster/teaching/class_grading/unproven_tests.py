@@ -10,7 +10,7 @@ import attrs
 from cluster.formatting import abbreviate
 from cluster.teaching.scoring.files.contents import read_project
 from cluster.teaching.scoring.model import doubt_codes as codes
-from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, list_doubts
 from cluster.teaching.scoring.points.grades import RESOLVE_DEPENDENCY, Grade
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.zeros import diagnose, summarize
@@ -31,7 +31,7 @@ class UnprovenTests:
         """Queue a grade, and yield the first grades as far as they need no further evidence."""
         self._waiting.append(grade)
         if not grade.submission.is_reference:
-            self._tested += grade.points is not None and not _is_restricted(grade)
+            self._tested += grade.points is not None and not _is_explained(grade)
             self._passed.update(test.key for test in grade.tests if test.passed)
         while self._waiting and not self._list_unproven(self._waiting[0]):
             yield self._waiting.popleft()
@@ -49,7 +49,7 @@ class UnprovenTests:
         """Return the tests that cost a student points, and that nobody has passed or confirmed."""
         if not grade.rubric or grade.submission.is_reference or grade.points in {None, grade.points_max}:
             return []
-        if _is_restricted(grade):
+        if _is_explained(grade):
             return []
         assignment = grade.rubric.assignment
         if assignment.solution or assignment.problem:  # a contest may have problems that nobody solves
@@ -85,9 +85,11 @@ class UnprovenTests:
         return Doubt(f"{cause}. {diagnosis.describe()}", tuple(answers), code=codes.UNPROVEN_TEST)
 
 
-def _is_restricted(grade: Grade) -> bool:
-    """Whether a restriction explains lost points, so that the failures say nothing about the tests."""
-    return any(doubt.code == codes.RESTRICTION for doubt in grade.doubts)
+def _is_explained(grade: Grade) -> bool:
+    """Whether another doubt explains the lost points, so that the failures say nothing about the tests."""
+    rubric = grade.rubric
+    for_all = list_doubts(rubric.warnings, rubric.assignment.settings) if rubric else ()
+    return any(doubt.code in {codes.RESTRICTION, codes.UNCLEAR_MAIN} for doubt in (*grade.doubts, *for_all))
 
 
 def _name_subject(key: str) -> str:

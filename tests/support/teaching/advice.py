@@ -179,14 +179,14 @@ PROBLEMS = {
     ),
     "forbidden API": Problem(
         "protected",
-        "the solution needs",
+        "the solution passes more tests",
         {"KilnTest.java": HEATS},
         method('return (int) String.class.getMethod("length").invoke("ab");'),
         "solved",
     ),
     "tests that read their class files": Problem(
         "unprotected",
-        "only without protection",
+        "if it runs without protection",
         {"KilnTest.java": unit('assertNotNull(getClass().getResource("KilnTest.class")); Kiln.heat();')},
         method("return 2;"),
         "solved",

@@ -7,6 +7,7 @@ answer for one student takes precedence over an answer for all.
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 
 import attrs
 from msgspec import UNSET
@@ -25,6 +26,10 @@ _ANSWER = re.compile(
 
 _VIOLATIONS = frozenset({Kind.API, Kind.CLASS, Kind.NAMESAKE})
 """The kinds that `on_forbidden` decides for all students."""
+
+_FILES = (Kind.READ, Kind.WRITE)
+_SEPARATOR = ", "
+"""One answer about files may name several, as in `may read a.txt, b.txt`."""
 
 _WORDING = {
     Kind.API: ("students use {}, which protected tests forbid", "Allow it, although it may reach the tests"),
@@ -82,12 +87,15 @@ def read_decisions(submission: Submission, settings: Settings) -> Decisions:
     for_all: dict[Restriction, bool] = {}
     personal: dict[Restriction, bool] = {}
     for found in {each["answer"]: each for each in map(_ANSWER.search, settings.confirmed) if each}.values():
-        restriction = Restriction(Kind(found["kind"]), found["subject"])
-        # Of two contradicting answers, the refusal counts.
-        if found["answer"] in settings.confirmed:
-            for_all[restriction] = for_all.get(restriction, True) and not found["refusal"]
-        if is_answered_for(submission, found["answer"], settings):
-            personal[restriction] = personal.get(restriction, True) and not found["refusal"]
+        kind = Kind(found["kind"])
+        parts = found["subject"].split(_SEPARATOR) if kind in _FILES else []
+        is_personal = is_answered_for(submission, found["answer"], settings)
+        for restriction in (Restriction(kind, each) for each in (found["subject"], *parts)):
+            # Of two contradicting answers, the refusal counts.
+            if found["answer"] in settings.confirmed:
+                for_all[restriction] = for_all.get(restriction, True) and not found["refusal"]
+            if is_personal:
+                personal[restriction] = personal.get(restriction, True) and not found["refusal"]
     answers = for_all | personal
     return Decisions(
         allowed=frozenset(each for each in answers if answers[each]),
@@ -95,6 +103,17 @@ def read_decisions(submission: Submission, settings: Settings) -> Decisions:
         revoked=frozenset(each for each in personal if not personal[each]),
         refuses_violations=settings.on_forbidden is not UNSET,
     )
+
+
+def join_files(differences: Sequence[Difference]) -> list[Difference]:
+    """Return one difference for all files that a submission must read, and one for those it must change."""
+    joined = [each for each in differences if each.restriction.kind not in _FILES]
+    for kind in _FILES:
+        if same := [each for each in differences if each.restriction.kind is kind]:
+            paths = _SEPARATOR.join(sorted(each.restriction.subject for each in same))
+            lines = tuple(dict.fromkeys(line for each in same for line in each.lines))
+            joined.append(attrs.evolve(same[0], restriction=Restriction(kind, paths), lines=lines))
+    return joined
 
 
 def doubt_difference(difference: Difference) -> Doubt:

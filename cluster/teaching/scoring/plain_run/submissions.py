@@ -12,7 +12,7 @@ from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.plain_run.comparison import Comparison, Measurement
-from cluster.teaching.scoring.plain_run.questions import read_decisions
+from cluster.teaching.scoring.plain_run.questions import join_files, read_decisions
 from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction, Touch
 from cluster.teaching.scoring.plain_run.touches import TouchFinder, find_mentions
 from cluster.teaching.scoring.plain_run.trials import Trial, TrialRun, Trials
@@ -79,7 +79,7 @@ class PlainRuns:
         decisions = read_decisions(submission, self._rubric.assignment.settings)
         first = Measurement(grade.points or 0.0, grade.touches)
         differences = yield from Comparison(measure, first, grade.points_max, decisions.refuses).run()
-        return [_cite_file(each, contents) for each in differences]
+        return join_files([_cite_file(each, contents) for each in differences])
 
 
 def _cite_file(difference: Difference, contents: Contents) -> Difference:

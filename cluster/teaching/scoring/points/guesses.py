@@ -16,7 +16,7 @@ from cluster.source.declarations import find_identifiers, has_entry_point
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
-from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student
+from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm, confirm_for_student, list_doubts
 from cluster.teaching.scoring.model.file_reasons import STAND_INS, FileReason
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.points.grades import Grade, Test
@@ -70,7 +70,9 @@ def _list_doubts(assignment: Assignment, grade: Grade, sources: Collection[str])
     if grade.submission.is_reference or grade.points in {None, grade.points_max}:
         return
     # The student of an exercise is told at once, and can remove a `main`.
-    if SEVERAL_MAINS in grade.hint_codes and not assignment.is_exercise:
+    asked = list_doubts(grade.rubric.warnings if grade.rubric else (), assignment.settings)
+    is_asked = any(doubt.code == codes.UNCLEAR_MAIN for doubt in asked)
+    if SEVERAL_MAINS in grade.hint_codes and not (assignment.is_exercise or is_asked):
         yield _doubt_main_class(sources, "so none is started")
     environment = grade.rubric and grade.rubric.environment
     for verdict, cause in environment.unit.shortfalls if environment else ():

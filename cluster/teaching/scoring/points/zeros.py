@@ -12,11 +12,10 @@ from typing import NamedTuple
 from cluster.api.output_wording import describe_unseen_difference
 from cluster.formatting import shown
 from cluster.io_tests.dialogs import lacks_screen
-from cluster.source.declarations import has_entry_point, read_declarations
+from cluster.source.declarations import has_entry_point
 from cluster.source.lexer import strip_code
 from cluster.teaching.scoring.model.assignment import Assignment, Case, Role
 from cluster.teaching.scoring.model.doubts import Answer
-from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.model.paths import normalize_path
 from cluster.teaching.scoring.model.settings import ARGUMENT, CompareSettings, is_file_name
 from cluster.teaching.scoring.model.verdict import LIMIT_VERDICTS, Verdict
@@ -126,8 +125,6 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
     is_misnamed = NO_ENTRY_POINT in grade.hint_codes and settings.main_class and main_classes
     if SEVERAL_MAINS in grade.hint_codes or is_misnamed:
         return choose_main_class(assignment, main_classes)
-    if paths := _list_lacking(grade, assignment, test, sources):
-        return Answer("Students do not write the missing class", {"provided_files": paths})
     if lacks_screen(test.message) and (answers := _offer_dialogs(assignment, test, sources)):
         return answers[0]
     if test.is_locale_suspect:
@@ -137,25 +134,7 @@ def _find_fault(grade: Grade, rubric: Rubric, test: Test, sources: Collection[st
             return Answer(remedy)
         keys = ("input_file", "output_file")[: max(count_arguments(sources), default=1)]
         return Answer("The program reads `args`: pass it the paths of files", dict.fromkeys(keys, ARGUMENT))
-    path = _find_failed_path(test)
-    is_locked = (not rubric.policy.is_writable(each, path) for each in assignment.data if path in each.paths)
-    if rubric.policy.is_protected and assignment.tests and any(is_locked):
-        return Answer(f"Protected data is read-only: let {path} change", {"writable_files": [path]})
     return None
-
-
-def _list_lacking(grade: Grade, assignment: Assignment, test: Test, sources: Collection[str]) -> list[str]:
-    """Return the sources that a test misses because they were taken for the students' work."""
-    missing = MissingClasses(grade).names if test.verdict == Verdict.COMPILE_ERROR else ()
-    declared = {name for text in sources for name in read_declarations(text).names()}
-    return [
-        source.path
-        for source in assignment.select(Role.STUDENT)
-        if source.reason is not FileReason.IN_SETTINGS
-        and not assignment.solution
-        and not source.types.isdisjoint(missing)
-        if declared.isdisjoint(read_declarations(source.text).names())
-    ]
 
 
 def _offer_dialogs(assignment: Assignment, test: Test, sources: Collection[str]) -> list[Answer]:

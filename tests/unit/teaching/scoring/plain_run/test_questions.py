@@ -4,7 +4,7 @@ import pytest
 
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.plain_run.questions import doubt_difference, read_decisions
+from cluster.teaching.scoring.plain_run.questions import doubt_difference, join_files, read_decisions
 from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
 
 FILE = Restriction(Kind.READ, "data/a b.txt")
@@ -38,3 +38,10 @@ def test_on_forbidden_decides_about_violations_and_not_about_files():
     decisions = decide("ann", on_forbidden="stub")
     assert decisions.refuses(Restriction(Kind.API, "reflection"))
     assert not decisions.refuses(FILE)
+
+
+def test_files_that_are_needed_together_have_one_doubt_and_one_answer():
+    needed = {FILE, Restriction(Kind.READ, "c.txt")}
+    (difference,) = join_files([Difference(each, (), 0, 1, 1) for each in needed])
+    allow, _keep = doubt_difference(difference).answers
+    assert decide("ann", allow.subject).allowed >= needed
