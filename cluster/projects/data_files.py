@@ -138,15 +138,13 @@ class NamedPaths:
         return {start for start in starts & self._starts if not start.isdigit()}
 
 
-def list_tests_own(
-    tests: Collection[str], others: Iterable[str], paths: Collection[str], *, with_listed: bool = False
-) -> list[str]:
+def list_tests_own(tests: Collection[str], others: Iterable[str], paths: Collection[str]) -> list[str]:
     """Return the files that tests read themselves, and that they neither pass on nor share with `others`.
 
-    `with_listed` adds those that they may read by a name from an array, a collection or an annotation.
+    This includes those that they may read by a name from an array, a collection or an annotation.
     """
     texts = sort_test_texts(tests)
-    listed = texts.listed if with_listed else set()
+    listed = texts.listed
     read = NamedPaths(texts.read.union(listed, *map(_TOKEN.findall, listed)), paths)
     shared = NamedPaths.in_code(others, paths, texts.passed - listed)
     return [path for path in paths if read.singles_out(path) and not shared.has(path)]

@@ -25,6 +25,11 @@ _PATHS = frozenset({"File", "Files", *file_api.PATH_CLASSES})
 _COLLECTING = re.compile(r"(List|Set|Map|Stream|Arrays|Arguments)\.\w+|\.arguments|.*\.\w+Source")
 """Matches `qualifier.name` of the calls and annotations that only collect their arguments."""
 _FILE_LIBRARY = re.compile(r"(?!org\.junit\.)(org|com|net|io|javax)\.")
+_WITHOUT_READING = re.compile(
+    r"\bimport java\.nio\.file\.Files;"
+    r"|\bFiles\.(?:write\w*|delete\w*|create(?:Temp)?(?:File|Director\w+)|exists)\b"
+)
+"""Matches the mentions of `Files` with which tests only prepare files, or clean up."""
 _OWN_READERS = file_api.RESOURCE_READERS | {
     "Files",
     "FileReader",
@@ -89,10 +94,11 @@ def sort_test_texts(tests: Collection[str], program: Collection[str] = ()) -> Te
 def may_read_files(tests: Iterable[str]) -> bool:
     """Whether tests may read a file with the JDK, or pass one to a library that compares it."""
     texts = list(tests)
-    words = {word for text in texts for word in find_identifiers(text)}
+    words = {word for text in texts for word in find_identifiers(_WITHOUT_READING.sub("", text))}
     imports = {name for text in texts for name in find_imports(text)}
     has_readers = "Scanner" in words or any(_FILE_LIBRARY.match(name) for name in imports)
-    return bool((has_readers and words & _PATHS) or words & _OWN_READERS)
+    has_paths = any(_PATHS & find_identifiers(text) for text in texts)
+    return bool((has_readers and has_paths) or words & _OWN_READERS)
 
 
 def may_have_secrets(sources: Iterable[str]) -> bool:

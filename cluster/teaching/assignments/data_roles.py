@@ -60,7 +60,7 @@ def decide_data(assignment: Assignment, use: DataUse | None) -> Assignment:
         given |= use.seen - use.by_tests
         if assignment.faulty:  # students' tests may reach more of the solution
             given.update(file for file in assignment.data if reaches(names.programs, file))
-        secret = {file for file in assignment.data if file in use.by_tests or reaches(names.tests, file)}
+        secret = {file for file in assignment.data if file in use.by_tests or _hints(names.tests, file)}
     else:
         named, secret = _sort_by_names(assignment, names, given)
         given |= named
@@ -78,6 +78,11 @@ def decide_data(assignment: Assignment, use: DataUse | None) -> Assignment:
     if is_protected and assignment.tests and given and writable:
         assignment = assignment.with_settings(writable_files=(*assignment.settings.writable_files, *writable))
     return drop_filled_folders(restrict(assignment, secret=secret if is_protected else (), left_out=left_out))
+
+
+def _hints(strings: NamedPaths, file: DataFile) -> bool:
+    """Whether the strings have more of a file's path than its folder or its extension."""
+    return reaches(strings, file) and strings.hints_at(file.path)
 
 
 def _list_alternatives(assignment: Assignment, names: DataNames, use: DataUse) -> set[DataFile]:
@@ -104,13 +109,10 @@ def _sort_by_names(
     lists, lists_top = lists_folders(code), lists_top_folder(code)
     tests_list_top = lists_top_folder(names.test_code)
 
-    def hints(strings: NamedPaths, file: DataFile) -> bool:
-        return reaches(strings, file) and strings.hints_at(file.path)
-
     def may_be_expected(file: DataFile) -> bool:
         is_near = tests_list_top or reaches(names.tests, file)
         return names.tests_may_read and (
-            hints(names.tests, file) or (is_near and not hints(names.programs, file))
+            _hints(names.tests, file) or (is_near and not _hints(names.programs, file))
         )
 
     def is_named(file: DataFile) -> bool:

@@ -5,8 +5,8 @@
 1. `environment`: chooses the JDK, the libraries and the build's options.
 2. `solution_outputs`: settles the files and the expected outputs of input/output tests.
 3. `trust`: infers the classes that submissions may use and replace.
-4. `verification`: runs the teacher's programs, and builds the rubric. `data_needs` then gives each data
-   file to the tests that need it.
+   `data_needs` then traces a run of the solution, to decide who gets each data file.
+4. `verification`: runs the teacher's programs, and builds the rubric.
 5. `idle_program`: finds the tests that an empty `main` passes.
 6. `cluster.teaching.scoring.parts.submission_grader`: grades each submission.
 

@@ -9,7 +9,7 @@ PATHS = ["a.out", "b.out", "words.txt"]
 
 
 def find_secret(members):
-    return list_tests_own([f"class T {{ {members} }}"], (), PATHS, with_listed=True)
+    return list_tests_own([f"class T {{ {members} }}"], (), PATHS)
 
 
 @pytest.mark.parametrize(

@@ -70,7 +70,12 @@ def test_file_that_a_test_passes_to_the_starter_code_is_not_secret(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("reads", "secret", "writable"), [(READS, "due.txt price.txt", ()), ("", "", ("*",))]
+    ("reads", "secret", "writable"),
+    [
+        (READS, "due.txt price.txt", ()),
+        ("", "", ("*",)),
+        ('Files.write(Path.of("price.txt"), bytes);', "", ("*",)),
+    ],
 )
 def test_files_are_secret_and_read_only_only_if_the_tests_can_read_files(tmp_path, reads, secret, writable):
     rubric = settle_by_names(prepare(tmp_path, f'Tax.of("price.txt"); {reads}', "", "due.txt price.txt"))

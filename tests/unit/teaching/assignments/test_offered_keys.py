@@ -9,6 +9,8 @@ from tests.support.teaching.advice import PROBLEMS
 WITHOUT_ROW = {
     "solution": "messages mean the folder of this name",
     "jars": "it only explains why a file is ignored",
+    "files": "the teacher must choose the files, since some have expected values",
+    "student_files": "the teacher must choose the files",
     "checker": "the teacher must write a program",
     "faulty": "messages mean the folder of this name",
     "groups": "a doubt only names the key that is wrong",

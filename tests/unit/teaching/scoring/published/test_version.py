@@ -119,7 +119,9 @@ def test_a_package_is_stored_with_its_tests_and_without_the_jurys_solutions(tmp_
 
 def test_a_version_in_the_first_stored_form_still_opens():
     stored = Path(__file__).with_name("format-1.bin").read_bytes()
-    assert decode_version(stored) == attrs.evolve(build_version(), attachments=())
+    today = build_version()
+    rubric = attrs.evolve(today.rubric, environment=attrs.evolve(today.environment, prefers_run=True))
+    assert decode_version(stored) == attrs.evolve(today, rubric=rubric, attachments=())
 
 
 def test_the_language_is_stored(tmp_path):

@@ -60,7 +60,7 @@ def test_a_request_that_is_too_large_harms_no_other(url: str, gateway: GradingGa
 
 def test_an_assignment_that_is_too_large_is_refused_with_its_data_files(url, gateway, tmp_path):
     gateway.most = 2000
-    tests = 'class SumTest { @Test void adds() { sum("data"); } }'
+    tests = 'class SumTest { @Test void adds() { sum("data/large.txt"); } }'
     made(tmp_path, **{"SumTest.java": tests, "data/large.txt": "x" * 2000})
     with pytest.raises(ConfigError, match=r"the largest are data/"):
         list(Client(url).grade(tmp_path, []))
