@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from cluster.wire.jobs import (
+    Options,
     Program,
     Source,
 )
@@ -22,7 +23,9 @@ from tests.support.gateway.fake_gateway import JAVA, JOB, Gateway, header
 )
 def test_parameters_of_the_type_are_allowed(gateway: Gateway, content_type: str) -> None:
     gateway.run("class Ä {}".encode(), Content_Type=content_type)
-    assert gateway.arrived().program == Program(sources=(Source("", "class Ä {}"),))
+    assert gateway.arrived().program == Program(
+        (Source("", "class Ä {}"),), options=Options(prefers_run=True)
+    )
     assert gateway.arrived().job_id == JOB
 
 
