@@ -185,3 +185,13 @@ def test_an_exercise_gives_the_points_and_the_doubts_of_grade(url, tmp_path, cas
         right.points,
         *(each.evidence[0].other_points for each in right.doubts or ()),
     }
+
+
+@pytest.mark.lengthy
+def test_practice_gives_no_points_if_it_does_not_use_a_changed_class(url, tmp_path):
+    made(tmp_path, **CASES["changed starter class"])
+    link = run(
+        "publish", "--gateway", url, "task", "--practice", "--name", make_unique_name()
+    ).stdout.split()[-1]
+    result = json.loads(run("submit", "--json", link, "class/right").stdout)["attempt"]["result"]
+    assert (result["points"], "Link.java" in result["compiler"].splitlines()[0]) == (None, True)

@@ -130,8 +130,8 @@ def test_response_names_the_line_of_a_guarded_use_only_for_a_visible_test(comman
     for given, is_visible in ((2, True), (0, False)):
         made(tmp_path, **{"own/Calc.java": calc % f"if (n == {given}) Rates.four = 0; return 0;"})
         response = command("submit", row["Link"], "own", status=1)
-        assert " of 10 points" in response.splitlines()[-1]
-        assert ("Calc.java:2: calls, changes or returns Rates.four" in response) == is_visible
+        assert response.splitlines()[-1].endswith(" of 2 points")
+        assert ("Rates.four (Calc.java:2)" in response) == is_visible
 
 
 @pytest.mark.lengthy
