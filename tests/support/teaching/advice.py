@@ -257,7 +257,7 @@ PROBLEMS = {
     ),
     "style that cannot be checked": Problem(
         "style",
-        "Checkstyle's plugin: name a file in `style: {config: …}`",
+        "Checkstyle's plugin: name a file in `style: {config: …}`.",
         {**PAIR, "assignment.yml": "style: true"},
         TWICE,
     ),
@@ -312,7 +312,7 @@ PROBLEMS = {
     ),
     "helper that students need": Problem(
         "trusted",
-        "the task allows it",
+        "seems to belong to the tests",
         {"KilnTest.java": unit("assertEquals(Price.unit(), Kiln.heat());"), "Price.java": PRICE},
         method("return 2;"),
         "solved",
@@ -320,7 +320,7 @@ PROBLEMS = {
     ),
     "helper that input/output tests lack": Problem(
         "trusted",
-        "the task allows it",
+        "seems to belong to the tests",
         {**PAIR, "PriceRef.java": PRICE.replace("Price", "PriceRef")},
         TWICE,
         "solved",

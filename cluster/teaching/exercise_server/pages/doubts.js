@@ -89,7 +89,7 @@ export function askDoubts(doubts, names = new Map()) {
 
 /** @param {Answer} [answer] */
 const listConfirmed = (answer) =>
-  /** @type {{confirmed?: string[]}} */ (answer?.settings ?? {}).confirmed ?? [];
+  /** @type {{confirmed?: string[]} | undefined} */ (answer?.settings)?.confirmed ?? [];
 
 /** Return the answers of two doubts with one cause. A confirmation holds for the students of both.
  * @type {(answers: Answer[], others: Answer[]) => Answer[]} */

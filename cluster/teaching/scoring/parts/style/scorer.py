@@ -72,7 +72,8 @@ def give_up(assignment: Assignment, cause: str) -> list[str]:
     """Return the note that style is not checked, if `style` asks for it. With points, raise `ConfigError`."""
     if assignment.settings.style_settings.points:
         raise ConfigError(f"style has points, and Checkstyle cannot run: {cause}")
-    return [f"style is not checked: {cause}"] if assignment.settings.style else []
+    note = f"style is not checked: {cause}. `style: false` in assignment.yml turns Checkstyle off"
+    return [note] if assignment.settings.style else []
 
 
 def verify(rubric: Rubric, environment: Environment) -> Rounds[Rubric]:
