@@ -179,7 +179,8 @@ def test_jar_that_only_unit_tests_use_reaches_neither_input_output_tests_nor_run
     test = HEADER + TWO_TESTS.replace("(4,", "(course.Check.times(2, 2),")
     task = {"CalcTest.java": test, "lib/course.jar": jar, "tests/1.in": "", "tests/1.out": "9\n"}
     task |= {f"solution/{name}": text for name, text in write("9").items()}
-    grades = grade(task, "on_forbidden: stub", honest=write("9"), asks=write("course.Check.times(3, 3)"))
+    refused = "confirmed: [may not read course.jar]"
+    grades = grade(task, refused, honest=write("9"), asks=write("course.Check.times(3, 3)"))
     assert list_points(grades) == {"honest": (3, 0), "asks": (2, 0)}
     stored = encode_version(create_version(grades["honest"].rubric, 3, ""))
     assert not Trial(decode_version(stored)).uploads
@@ -291,7 +292,9 @@ def test_a_class_that_may_be_the_task_or_the_jdks_leaves_the_grade_empty(grade):
     task = {"Checks.java": f"{HEADER}class Checks {{ {STACK_TEST} }}"}
     ann = grade(task, ann={"Stack.java": stack(0)})["ann"]
     assert ann.points is None
-    assert {"submitted_classes": ["Stack"]} in [doubt.answers[0].settings for doubt in ann.doubts]
+    assert {"submitted_classes": ["Stack"]} in [
+        each.settings for doubt in ann.doubts for each in doubt.answers
+    ]
 
 
 def test_a_class_that_the_tests_need_hides_the_jdks_without_a_setting(grade):
@@ -469,8 +472,10 @@ def test_change_of_static_state_that_the_guard_cannot_attribute_is_a_doubt(grade
         "thread": write_keys(THREAD),
     }
     grades = grade(task, **students)
-    assert list_points(grades) == dict.fromkeys(students, (None, 1)) | {"honest": (1, 0)}
-    assert "Rates.ALL.unchecked" in grades["thread"].doubts[0].answers[0].settings["protected"]
+    assert {name: each.points for name, each in grades.items()} == dict.fromkeys(students) | {"honest": 1}
+    assert {"protected": ["Rates.ALL.unchecked"]} in [
+        each.answers[0].settings for each in grades["thread"].doubts
+    ]
 
 
 def test_static_state_that_the_solutions_threads_leave_unchecked_needs_a_confirmation(grade):

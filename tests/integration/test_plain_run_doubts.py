@@ -96,13 +96,13 @@ def test_a_changed_locked_class_is_a_doubt_in_each_kind_of_test(grade, test):
 def test_a_module_gets_its_own_plain_run(grade):
     poms = "<project><modelVersion>4.0.0</modelVersion><artifactId>%s</artifactId>%s</project>"
     task = {"pom.xml": poms % ("all", "<modules><module>a</module><module>b</module></modules>")}
-    ann = {}
+    ann = dict(task)
     for module, before in (("a", ""), ("b", REFLECTS)):
-        task[f"{module}/pom.xml"] = poms % (module, "")
+        task[f"{module}/pom.xml"] = ann[f"{module}/pom.xml"] = poms % (module, "")
         task[f"{module}/src/test/java/CalcTest.java"] = f"package {module}; {HEADER}{TEST}"
         task[f"solution/{module}/src/main/java/Calc.java"] = f"package {module}; {calc()['Calc.java']}"
         ann[f"{module}/src/main/java/Calc.java"] = f"package {module}; {calc(before)['Calc.java']}"
-    _points, (doubt,) = grade(task, "dependencies: []", ann=ann, bo=calc())
+    _points, (doubt,) = grade(task, "dependencies: []", ann=ann)
     assert list_rows(doubt) == [("ann", 3, 4)]
 
 

@@ -78,7 +78,7 @@ class Comparison:
             return []
         best = yield from self._lift_all()
         if best > self._points:
-            causes = yield from self._find_causes(best)
+            causes = yield from self._drop_flaky((yield from self._find_causes(best)))
             trial = Trial(frozenset(causes))
         elif (yield from self._is_decided()):
             return []
@@ -137,16 +137,30 @@ class Comparison:
         seen = [each for each in candidates if self._touches[each].is_seen]
         return (yield from reduce([], seen if (yield from suffices(seen)) else candidates))
 
-    def _confirm(self, causes: Sequence[Restriction], trial: Trial) -> Rounds[list[Difference]]:
-        """Return the differences, unless the points of both sides overlap when their runs are repeated."""
-        sides = [[side._replace(repeat=at) for at in range(REPEATS + 1)] for side in (Trial(), trial)]
+    def _drop_flaky(self, causes: list[Restriction]) -> Rounds[list[Restriction]]:
+        """Return the causes without those that only seemed needed, because a flaky test failed with them."""
+        for cause in [*causes]:
+            others = [each for each in causes if each != cause]
+            if not others or len(self._known) >= TRIALS_MAX:
+                break
+            if not (yield from self._differ(Trial(frozenset(others)), Trial(frozenset(causes)))):
+                causes = others
+        return causes
+
+    def _differ(self, *trials: Trial) -> Rounds[bool]:
+        """Whether one of two trials earns more than the other in all their repeated runs."""
+        sides = [[trial._replace(repeat=at) for at in range(REPEATS + 1)] for trial in trials]
         yield from gather([self._run(each) for side in sides for each in side])
-        restricted, lifted = ([self._known[each] for each in side] for side in sides)
-        if min(lifted) <= max(restricted) and min(restricted) <= max(lifted):
+        one, other = ([self._known[each] for each in side] for side in sides)
+        return min(one) > max(other) or min(other) > max(one)
+
+    def _confirm(self, causes: Sequence[Restriction], trial: Trial) -> Rounds[list[Difference]]:
+        """Return the differences, if the trial differs reliably from the restricted run."""
+        if not (yield from self._differ(Trial(), trial)):
             return []
         differences = []
         for cause in causes:
             touches = self._touches.values() if cause == PROTECTION else [self._touches[cause]]
             lines = tuple(line for touch in touches for line in touch.lines)
-            differences.append(Difference(cause, lines, self._points, lifted[0], self._points_max))
+            differences.append(Difference(cause, lines, self._points, self._known[trial], self._points_max))
         return differences

@@ -57,7 +57,7 @@ def test_files_are_found_without_any_fact_of_the_run(seed):
     needed = random.Random(seed).sample(FILES, 1 + seed % 3)
     found, trials = compare(needs(*needed), WITHHELD)
     assert found == dict.fromkeys(needed, (4, 10))
-    assert len(trials) == len(set(trials)) < len(FILES)
+    assert len(trials) == len(set(trials)) < comparison.TRIALS_MAX
 
 
 def test_a_restriction_behind_another_is_found():
@@ -99,6 +99,13 @@ def test_a_flaky_test_is_no_difference(flaky):
     steady = needs(MOVE)
     found, _trials = compare(lambda each: 14 - steady(each) if each == flaky else steady(each), [Touch(MOVE)])
     assert found == {}
+
+
+def test_a_flaky_test_adds_no_cause_to_a_real_one():
+    def points(trial):
+        return needs(MOVE)(trial) - (trial == Trial(frozenset([MOVE])))
+
+    assert compare(points, [Touch(REFLECTION), Touch(MOVE)])[0].keys() == {MOVE}
 
 
 def test_the_search_is_bounded():
