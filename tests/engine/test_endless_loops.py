@@ -115,9 +115,10 @@ def test_generated_loops_that_end_behave_as_without_checks(java: JavaDriver, see
     runs = _compare(java, write_program(bodies), *inputs)
     assert sum(len(run.stdout.splitlines()) for run in runs) == len(bodies)
 
+    # These have a program of their own, because the mere mention of threads makes the analysis more cautious.
     bodies = generated_loops.write_thread_loops(chance)
     inputs = [Input((str(number),)) for number in range(len(bodies))]
-    runs = _compare(java, write_program(bodies, has_threads=True), *inputs)
+    runs = _compare(java, write_program(bodies), *inputs)
     assert {run.verdict for run in runs} == {Verdict.OK}
 
 
@@ -137,6 +138,11 @@ ENDING = {
         """StringBuilder all = new StringBuilder(); String part = "x".repeat(9000);
         try { while (part != null) all.append(part); } catch (Error e) { all = null; }""",
         "",
+    ),
+    "a full heap behind reflection": (
+        'try { Main.class.getDeclaredMethod("fill").invoke(null); } catch (Exception e) { }',
+        """static void fill() { StringBuilder all = new StringBuilder(); String part = "x".repeat(9000);
+            while (part != null) all.append(part); }""",
     ),
     "a stream that throws": (
         """System.setOut(new PrintStream(new OutputStream() { int left = 9000;

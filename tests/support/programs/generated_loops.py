@@ -190,10 +190,8 @@ def write_thread_loops(chance: random.Random) -> list[str]:
     ]
 
 
-def write_program(bodies: list[str], *, has_threads: bool = False) -> str:
+def write_program(bodies: list[str]) -> str:
     """Return a program that runs the methods whose numbers are its arguments, and prints their results."""
     methods = "\n".join(f"int loop{number}() {{ {body} }}" for number, body in enumerate(bodies))
     cases = " ".join(f"case {number}: return loop{number}();" for number in range(len(bodies)))
-    lines = _PROGRAM.replace("METHODS", methods).replace("CASES", cases).splitlines()
-    # The mere mention of threads makes the analysis more cautious.
-    return "\n".join(line for line in lines if has_threads or "void pause" not in line)
+    return _PROGRAM.replace("METHODS", methods).replace("CASES", cases)

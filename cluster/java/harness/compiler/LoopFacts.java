@@ -39,7 +39,8 @@ final class LoopFacts extends TreeScanner {
                    (?!util\\.(?:ServiceLoader|Timer))
                    (?:io|lang|lang\\.annotation|math|nio\\.(?:charset|file)|text|time(?:\\.\\w+)?|util
                       |util\\.(?:concurrent\\.atomic|function|random|regex|stream))\\.[^.]+
-            | java\\.lang\\.reflect\\.(?:Array|Field|Modifier) | java\\.util\\.concurrent\\.(?:ThreadLocalRandom|TimeUnit)
+            | java\\.lang\\.reflect\\.(?:Array|Field|Method|Modifier)
+            | java\\.util\\.concurrent\\.(?:ThreadLocalRandom|TimeUnit)
             """, Pattern.COMMENTS);
 
     /** The parts of JUnit that tests use without handling failures themselves. */
@@ -121,6 +122,9 @@ final class LoopFacts extends TreeScanner {
 
     @Override
     public void scan(JCTree tree) {
+        if (isSleep(tree)) {
+            return;
+        }
         super.scan(tree);
         if (tree instanceof JCTree.JCLambda || tree instanceof JCTree.JCMemberReference) {
             noteSupertypes(tree.type);
@@ -132,6 +136,14 @@ final class LoopFacts extends TreeScanner {
         } else if (tree instanceof JCTree.JCIdent || tree instanceof JCTree.JCFieldAccess) {
             noteMention(TreeInfo.symbol(tree));
         }
+    }
+
+    /** Whether a tree is the name {@code Thread.sleep}, the one common use of that class that involves no other thread. */
+    private static boolean isSleep(JCTree tree) {
+        return tree instanceof JCTree.JCFieldAccess access
+                && access.name.contentEquals("sleep")
+                && TreeInfo.symbol(access.selected) instanceof ClassSymbol type
+                && type.flatName().contentEquals("java.lang.Thread");
     }
 
     /** Only throwing an error handles none, so the class in {@code throw new Error()} does not count. */
@@ -158,6 +170,8 @@ final class LoopFacts extends TreeScanner {
             mentioned.add(type);
         }
         startsThreads |= symbol.isConstructor() && name.equals("java.lang.Thread");
+        // This method wraps an error in an exception, which any code may catch.
+        handlesErrors |= name.equals("java.lang.reflect.Method") && symbol.name.contentEquals("invoke");
         excludesChecks |= name.equals("java.lang.Runtime") && symbol.name.contentEquals("exec");
     }
 

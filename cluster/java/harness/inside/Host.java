@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FilterOutputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import jdk.internal.access.SharedSecrets;
 import jdk.internal.loader.ClassPath;
 import jdk.internal.misc.Unsafe;
@@ -85,9 +86,20 @@ final class Host {
         Object.class.getModule().addExports(name, module);
     }
 
-    /** Exports a package of the launcher to all programs. */
-    static void exportToPrograms(String name) {
-        SharedSecrets.getJavaLangAccess().addExportsToAllUnnamed(Object.class.getModule(), name);
+    /**
+     * Exports a package of the launcher to all programs.
+     *
+     * <p>The JDK's own method links a lambda, which costs 10 ms. On JDK 17, a reflective call of the native method costs far
+     * less. Later JDKs implement reflection with method handles, which cost more than the lambda.
+     */
+    static void exportToPrograms(String name) throws ReflectiveOperationException {
+        if ("17".equals(System.getProperty("java.specification.version"))) {
+            Method export = Module.class.getDeclaredMethod("addExportsToAllUnnamed0", Module.class, String.class);
+            export.setAccessible(true);
+            export.invoke(null, Object.class.getModule(), name);
+        } else {
+            SharedSecrets.getJavaLangAccess().addExportsToAllUnnamed(Object.class.getModule(), name);
+        }
     }
 
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */

@@ -98,7 +98,7 @@ final class Host {
     }
 
     /** Exports a package of the launcher to all programs. On the boot class path, each package is exported already. */
-    static void exportToPrograms(String name) {}
+    static void exportToPrograms(String name) throws ReflectiveOperationException {}
 
     /** Gives the class loader of programs the class path that {@code java -cp} would have given it. */
     static void setClassPath(ClassLoader system, String path) throws Throwable {

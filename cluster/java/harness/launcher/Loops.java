@@ -53,7 +53,7 @@ public final class Loops {
     }
 
     /** Prepares the JVM for classes that have checks. These stay off unless {@link #begin} follows. */
-    static void enable() throws ClassNotFoundException {
+    static void enable() throws ReflectiveOperationException {
         isEnabled = true;
         LoopWatch.isOff = true;
         Host.exportToPrograms(LoopWatch.PACKAGE);
