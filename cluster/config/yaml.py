@@ -85,7 +85,7 @@ class _Loader(yaml.SafeLoader):
                 f"({unicodedata.name(character).lower()}), as in text that was copied from a web page: "
                 "type the line again with ordinary spaces"
             )
-        super().fetch_plain()  # type: ignore[no-untyped-call]
+        super().fetch_plain()
 
     def construct_scalar(self, node: Any) -> Any:
         """Return a scalar as text; an escaped half of a surrogate pair raises ValueError."""
