@@ -146,15 +146,15 @@ def test_an_edit_withdraws_the_doubts_and_their_chosen_answers(browser, url):
     template = read_template("output")
     page = AuthorPage.start(browser, url)
     page.begin(TEMPLATES["output"])
-    page.select("Solution")
-    page.wait_for(".cm-content", "class Sum")
-    page.paste(template["solution/Sum.java"].decode().replace("Sum", "Largest"))
-    page.click("Check")
-    page.wait_for("#refusal .doubt", "unclear_main")
-    choose(page, "leave_out")
     page.select("Starter code")
     page.wait_for(".cm-content", "class Sum")
     page.paste(template["Sum.java"].decode().replace("Sum", "Largest"))
+    page.click("Check")
+    page.wait_for("#refusal .doubt", "unclear_main")
+    choose(page, "leave_out")
+    page.select("Solution")
+    page.wait_for(".cm-content", "class Sum")
+    page.paste(template["solution/Sum.java"].decode().replace("Sum", "Largest"))
     page.wait_for("#refusal", "Check again")
     assert not any(each.is_displayed() for each in page.all(".doubt"))
     page.click("Check again")
@@ -281,8 +281,9 @@ def test_edits_survive_a_reload_and_leave_the_other_files_unchanged(browser, url
         saved = {name.removeprefix("words/"): archive.read(name) for name in archive.namelist()}
     settings = saved.pop("assignment.yml").decode()
     assert saved.pop("solution/Letters.java") == b"public class Letters {}"
+    assert saved.pop("Letters.java") == files.pop("Words.java").replace(b"Words", b"Letters")
     assert saved == {name: files[name] for name in files.keys() - {"assignment.yml", "solution/Words.java"}}
-    for text in ("title: Count the vowels", "hidden: [call 2]", "# Each call is a test."):
+    for text in ("title: Count the vowels", "hidden: [call 2]", "# Each call is a test.", "Letters.count"):
         assert text in settings
     assert "banana" not in settings
 
@@ -367,6 +368,9 @@ def test_work_outlasts_a_lost_response_another_tab_and_its_exercise(browser, url
     page.click("Start page")
     page.wait_for("#exercise-list", f"Mine {name}")
     assert page.text("#exercise-list").count(f"Mine {name}") == 1
+    page.click(f"Delete Mine {name}")
+    page.click("Delete the exercise")
+    page.until(lambda: f"Mine {name}" not in page.text("#exercise-list"), "the exercise is gone")
 
 
 PROJECT = {
@@ -419,7 +423,7 @@ def test_project_gets_its_solution_points_and_limit_without_yaml(browser, url, t
     page.select("Grading")
     page.type("#field-points-0", "2,5")
     page.type("#field-cpu_s", "soon")
-    assert page.check().startswith("Not ready to publishtask/assignment.yml")
+    assert page.check().startswith("Not ready to publish“Time limit”")
     page.type("#field-cpu_s", "3")
     page.click("Add a part")
     page.press("Design", Keys.TAB, "4")

@@ -109,12 +109,44 @@ class FileUse(msgspec.Struct, frozen=True):
     reason: str
 
 
+class SettingFault(msgspec.Struct, frozen=True):
+    """A wrong value in assignment.yml.
+
+    Attributes:
+        place: the keys and indexes that lead to the value, such as `["limits", "cpu_s"]`.
+        text: what is wrong with the value, without its place.
+    """
+
+    place: tuple[str | int, ...]
+    text: str
+
+
+class CheckedTest(msgspec.Struct, frozen=True):
+    """A test of a folder.
+
+    Attributes:
+        points: null if only its group gives points.
+        input, output: what it gives and expects, as `grade --check` prints that; empty for a unit test.
+        derived: the solution has defined `output`.
+    """
+
+    name: str
+    kind: Literal["input", "call", "unit"]
+    hidden: bool
+    points: float | None
+    input: str = ""
+    output: str = ""
+    derived: bool = False
+
+
 class OpenedFolder(msgspec.Struct, frozen=True):
     """A folder, with what is known of it without running Java.
 
     Attributes:
         settings_file, statement_file: their paths; empty if it has none.
         errors: why it is no assignment yet. `roles` is empty then.
+        unit_tests: those that the sources declare. A check may find further ones, such as those of a jar.
+        faults: the values that do not fit its tests.
     """
 
     folder: Folder
@@ -122,6 +154,8 @@ class OpenedFolder(msgspec.Struct, frozen=True):
     statement_file: str
     roles: tuple[FileUse, ...]
     errors: tuple[str, ...]
+    unit_tests: tuple[CheckedTest, ...] = ()
+    faults: tuple[SettingFault, ...] = ()
 
 
 class SettingsChange(Asked, frozen=True):
@@ -143,11 +177,13 @@ class SettingsText(msgspec.Struct, frozen=True):
     Attributes:
         values: all its keys. A number or a truth value with an unusual spelling, such as `1.10`, is a text.
         errors: why `publish` would refuse it.
+        faults: the wrong values behind `errors`, and limits that are higher than this gateway allows.
     """
 
     text: str
     values: dict[str, Any]
     errors: tuple[str, ...]
+    faults: tuple[SettingFault, ...] = ()
 
 
 class StatementAsked(Asked, frozen=True):
@@ -172,6 +208,7 @@ class FolderPublication(Asked, frozen=True):
             version that was the newest when the editing began. If it does not match, the status is 409.
         rules, course, course_id, parts: as in a `Publication`.
         dry_run: check the folder and respond as for the publication, but store nothing.
+        new_name: renames the exercise together with the new version, so a refusal leaves the name as it is.
     """
 
     name: Name
@@ -182,24 +219,7 @@ class FolderPublication(Asked, frozen=True):
     course_id: Name | UnsetType = UNSET
     dry_run: bool = False
     parts: PartNames | UnsetType = UNSET
-
-
-class CheckedTest(msgspec.Struct, frozen=True):
-    """A test of a checked folder.
-
-    Attributes:
-        points: null if only its group gives points.
-        input, output: what it gives and expects, as `grade --check` prints that; empty for a unit test.
-        derived: the solution has defined `output`.
-    """
-
-    name: str
-    kind: Literal["input", "call", "unit"]
-    hidden: bool
-    points: float | None
-    input: str = ""
-    output: str = ""
-    derived: bool = False
+    new_name: Name | UnsetType = UNSET
 
 
 class CheckReport(msgspec.Struct, frozen=True):

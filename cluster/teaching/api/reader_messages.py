@@ -55,9 +55,10 @@ class PackFolder(_Message, frozen=True):
 
 
 class ChangeSettings(_Message, frozen=True):
-    """Asks for a `SettingsText`."""
+    """Asks for a `SettingsText`, given the gateway's highest limits by their names."""
 
     asked: SettingsChange
+    limits_max: dict[str, float] = msgspec.field(default_factory=dict)
 
 
 class PreviewStatement(_Message, frozen=True):

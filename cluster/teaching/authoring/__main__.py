@@ -54,7 +54,7 @@ def prepare(
     if isinstance(task, messages.ChangeSettings):
         from cluster.teaching.authoring.settings_text import change_settings
 
-        return partial(change_settings, task.asked), []
+        return partial(change_settings, task.asked, task.limits_max), []
     if isinstance(task, messages.PreviewStatement):
         from cluster.teaching.authoring.statement_preview import preview_statement
 

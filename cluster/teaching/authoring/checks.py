@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
+from itertools import islice
 from pathlib import Path
 
 import attrs
@@ -12,7 +13,14 @@ import msgspec
 from cluster.errors import ClusterError, ConfigError
 from cluster.projects.named_paths import refuse_outside_paths
 from cluster.projects.resolver import refuse_maven
-from cluster.teaching.api.authoring import CheckedTest, CheckReport, FileUse, Folder, OpenedFolder
+from cluster.teaching.api.authoring import (
+    CheckedTest,
+    CheckReport,
+    FileUse,
+    Folder,
+    OpenedFolder,
+    SettingFault,
+)
 from cluster.teaching.api.exercises import PublicFile
 from cluster.teaching.api.reader_messages import CheckedFolder
 from cluster.teaching.assignments.folder import read_assignment
@@ -21,13 +29,14 @@ from cluster.teaching.authoring.channel import Channel
 from cluster.teaching.authoring.cluster_calls import ClusterCalls
 from cluster.teaching.authoring.folder_files import write_directory
 from cluster.teaching.authoring.publication import prepare_version
+from cluster.teaching.authoring.setting_faults import locate_problems
 from cluster.teaching.authoring.starter_points import describe_starter
 from cluster.teaching.scoring.model.assignment import Assignment
 from cluster.teaching.scoring.model.settings import find_settings_file
 from cluster.teaching.scoring.points.case_inputs import describe_expected, describe_input
 from cluster.teaching.scoring.points.gate import Doubtful
 from cluster.teaching.scoring.points.grades import Grade
-from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.rubric import Rubric, build_items, check_patterns
 from cluster.teaching.scoring.points.weights import describe_points
 from cluster.teaching.scoring.published.kept_files import keep_folder
 from cluster.teaching.scoring.published.version import Version, describe_task, encode_version
@@ -74,12 +83,30 @@ def open_folder(folder: Folder, directory: Path) -> OpenedFolder:
     statements = (path for name in STATEMENTS for path in paths if path.lower() == name)
     roles: tuple[FileUse, ...] = ()
     errors: tuple[str, ...] = ()
+    tests: tuple[CheckedTest, ...] = ()
+    faults: tuple[SettingFault, ...] = ()
     with _enter(folder, directory) as place:
         try:
-            roles = _list_roles(read_assignment(place, run_validators=True))  # reading runs none
+            assignment = read_assignment(place, run_validators=True)  # reading runs none
         except ConfigError as error:
             errors = tuple(_hide(directory, each) for each in error.problems)
-    return OpenedFolder(folder, find_settings_file(paths), next(statements, ""), roles, errors)
+        else:
+            roles = _list_roles(assignment)
+            tests, faults = _inspect_tests(assignment)
+    return OpenedFolder(folder, find_settings_file(paths), next(statements, ""), roles, errors, tests, faults)
+
+
+def _inspect_tests(assignment: Assignment) -> tuple[tuple[CheckedTest, ...], tuple[SettingFault, ...]]:
+    """Return the unit tests that the sources declare, and the settings that name no test."""
+    tests: tuple[CheckedTest, ...] = ()
+    try:
+        items = build_items(assignment, None, is_solution=False)
+        count = sum(bool(item.unit) for item in items)  # the unit tests come first
+        tests = tuple(islice(_list_tests(Rubric(assignment, items)), count))
+        list(check_patterns(assignment.settings, items))
+    except ConfigError as error:  # a check reports those problems that concern no setting
+        return tests, tuple(locate_problems(error.problems, msgspec.structs.asdict(assignment.settings)))
+    return tests, ()
 
 
 def check_folder(folder: Folder, directory: Path, channel: Channel) -> CheckedFolder:

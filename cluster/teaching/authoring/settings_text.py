@@ -17,6 +17,7 @@ import yaml
 from cluster.config.yaml import read_yaml
 from cluster.errors import ConfigError
 from cluster.teaching.api.authoring import SettingsChange, SettingsText
+from cluster.teaching.authoring.setting_faults import check_limits, locate_problems
 from cluster.teaching.scoring.model.doubts import apply_answers
 from cluster.teaching.scoring.model.offers import format_setting
 from cluster.teaching.scoring.model.settings import FILE, read_settings
@@ -42,7 +43,7 @@ class _Edit(NamedTuple):
     text: str
 
 
-def change_settings(asked: SettingsChange) -> SettingsText:
+def change_settings(asked: SettingsChange, limits_max: Mapping[str, float] | None = None) -> SettingsText:
     """Return the text after the changes, with its values and their faults.
 
     Raises:
@@ -60,14 +61,14 @@ def change_settings(asked: SettingsChange) -> SettingsText:
     except ConfigError as error:
         if asked.answers:  # they would be lost
             raise
-        return SettingsText(text, values, error.problems)
+        return SettingsText(text, values, error.problems, tuple(locate_problems(error.problems, values)))
     if not asked.answers:
-        return SettingsText(text, values, ())
+        return SettingsText(text, values, (), tuple(check_limits(settings.limits, limits_max or {})))
     if unknown := {key for each in asked.answers for key in each.settings} - {*settings.__struct_fields__}:
         raise ConfigError(f"{FILE} has no key {min(unknown)}")
     # These are the lines that the commands offer to paste.
     lines = (format_setting(*each) for each in apply_answers(settings, asked.answers).items())
-    return change_settings(SettingsChange(text, _parse("\n".join(lines))[1]))
+    return change_settings(SettingsChange(text, _parse("\n".join(lines))[1]), limits_max)
 
 
 def _verify(text: str, wanted: Mapping[str, Any]) -> dict[str, Any]:

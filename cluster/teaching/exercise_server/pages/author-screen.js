@@ -7,6 +7,7 @@
 //   It must come before anything reads or replaces the draft's files, which might otherwise have an old name.
 // - Settings exist twice: in the fields, and in the text of assignment.yml. Only the gateway converts between them
 //   (`draft.settle()`). That must happen before the folder is sent, and when the tab with the text opens or closes.
+// - `#inspector` asks the gateway about the fields while the teacher types, and `#render` marks the wrong ones.
 // - A check holds until the next edit. Publish checks first if necessary, and only one of the two runs at a time.
 // - If somebody else has published meanwhile, both fail with a `Conflict`, until the teacher chooses to overwrite.
 
@@ -16,24 +17,27 @@ import { Comparison } from "./comparison.js";
 import { confirm, menu, Notice } from "./dialogs.js";
 import { describeConverted } from "./disk.js";
 import { button, download, el, icon } from "./dom.js";
+import { nameField } from "./field-names.js";
 import { FolderCode } from "./folder-code.js";
+import { FolderInspector } from "./folder-inspector.js";
 import { FolderPoints } from "./folder-points.js";
 import { Conflict, FolderPublisher } from "./folder-publisher.js";
 import { GivenFiles } from "./given-files.js";
 import { formatError } from "./grade-notes.js";
+import { HiddenField } from "./hidden-field.js";
 import { askAboutParts, omitIfEmpty } from "./part-questions.js";
 import { baseName, isSource } from "./project.js";
 import { publishFirstVersion, publishNextVersion, showLinks } from "./publication.js";
 import { GatewayError, hasStatus } from "./requests.js";
 import { PreviewPane } from "./statement-preview.js";
-import { findEmptyCall, listRows, setNames, TestRows } from "./test-rows.js";
+import { findEmptyCall, TestRows } from "./test-rows.js";
 import { listNames } from "./text.js";
+import { reword } from "./wording.js";
 
 /** @typedef {import("./folder-draft.js").Part | "points"} Tab */
 /** @typedef {import("./check-pane.js").Check} Check */
 /** All that the screen shows besides the draft. `side` names the pane beside the editor: "preview" or "report".
- * `tests` are those of the last check that has passed.
- * @typedef {{tab: Tab, side: string, check: Check, tests: CheckReport["tests"]}} View */
+ * @typedef {{tab: Tab, side: string, check: Check}} View */
 
 /** The label and the hint of each tab.
  * @type {Record<Tab, [string, string]>} */
@@ -73,13 +77,17 @@ export class AuthorScreen {
   #points;
   #given;
   #preview;
+  #inspector;
+  #hiddenField;
   /** @type {View} */
-  #view = { tab: "statement", side: "preview", check: { kind: "none" }, tests: [] };
+  #view = { tab: "statement", side: "preview", check: { kind: "none" } };
   /** The key under which the browser's history knows the draft. */
   #keyInHistory;
   #isCheckingOrPublishing = false;
   /** The number of edits that the draft had when it was last sent for a check. */
   #checkedEdits = 0;
+  /** The number of edits that the draft had when the inspector last heard of it. */
+  #inspectedEdits = 0;
   #isLoaded = false;
   /** @type {Comparison | undefined} */
   #comparison;
@@ -90,13 +98,6 @@ export class AuthorScreen {
   #tabs = el("nav", { class: "parts", "aria-label": "Parts of the exercise" });
   #hint = el("span");
   #markdown = el("textarea", { id: "markdown", "aria-label": "Statement in Markdown", dir: "auto" });
-  #hiddenTests = el("input", {
-    type: "text",
-    autocomplete: "off",
-    spellcheck: "false",
-    placeholder: "Names, with commas",
-  });
-  #hiddenField = el("label", { id: "hidden-tests" }, "Hidden tests", this.#hiddenTests);
   #toSolution = button({ id: "use-as-solution" }, () => this.#code.useAsSolution(), "Use as the solution");
   #sideTabs = el("nav", { class: "parts", "aria-label": "Preview and check" });
   #report = new CheckPane({
@@ -121,6 +122,8 @@ export class AuthorScreen {
     this.#points = new FolderPoints(draft);
     this.#publisher = new FolderPublisher(owner.gateway, draft);
     this.#preview = new PreviewPane(owner.gateway, draft);
+    this.#inspector = new FolderInspector(owner.gateway, draft, () => this.#render());
+    this.#hiddenField = new HiddenField(draft, () => this.#view.tab === "rows" && this.#rows.show());
     this.#given = new GivenFiles(
       draft,
       () => this.#code.active,
@@ -130,7 +133,7 @@ export class AuthorScreen {
     this.parts = this.#drawLayout();
     this.#connectFields();
     if (draft.converted.length) this.#notice.show(describeConverted(draft.converted));
-    const error = errors.join("\n");
+    const error = reword(errors.join("\n"));
     this.#update(error ? { side: "report", check: { kind: "failed", error: new Error(error) } } : {});
   }
 
@@ -156,7 +159,7 @@ export class AuthorScreen {
       { id: "part-hint" },
       this.#hint,
       this.#toSolution,
-      this.#hiddenField,
+      this.#hiddenField.element,
       this.#given.element,
     );
     const editors = [this.#markdown, this.#rows.element, this.#points.element, this.#code.element];
@@ -191,7 +194,10 @@ export class AuthorScreen {
 
   #connectFields() {
     const draft = this.#draft;
-    draft.addEventListener("change", () => this.#render());
+    draft.addEventListener("change", () => {
+      if (draft.edits !== this.#inspectedEdits) this.#inspect();
+      this.#render();
+    });
     this.#code.element.addEventListener("file", () => this.#renderGiven());
     this.#title.addEventListener("input", () => {
       draft.setTitle(this.#title.value.trim());
@@ -204,14 +210,13 @@ export class AuthorScreen {
       this.#preview.schedule();
       this.#update({ side: "preview" });
     });
-    // Rows have checkboxes for `hidden`. This field has the other names, with commas outside of parentheses.
-    this.#hiddenTests.addEventListener("input", () => {
-      const rows = listRows(draft);
-      const ofRows = draft.listNames("hidden").filter((name) => rows.includes(name));
-      const entered = this.#hiddenTests.value.split(/,(?![^(]*\))/).map((name) => name.trim());
-      setNames(draft, "hidden", [...new Set([...ofRows, ...entered.filter(Boolean)])]);
-      if (this.#view.tab === "rows") this.#rows.show();
-    });
+  }
+
+  /** Have the fields judged, if the open tab has any.
+   * @param {number} [delay] */
+  #inspect(delay) {
+    this.#inspectedEdits = this.#draft.edits;
+    if (["rows", "junit", "points"].includes(this.#view.tab)) this.#inspector.schedule(delay);
   }
 
   /** @param {Partial<View>} changes */
@@ -223,13 +228,11 @@ export class AuthorScreen {
   #render() {
     const draft = this.#draft;
     const { tab, side, check } = this.#view;
-    const rows = listRows(draft);
-    const hidden = draft.listNames("hidden").filter((name) => !rows.includes(name));
+    const { tests, faults } = this.#inspector;
     /** @type {[HTMLInputElement | HTMLTextAreaElement, string][]} */
     const fields = [
       [this.#title, draft.title],
       [this.#markdown, draft.markdown],
-      [this.#hiddenTests, hidden.join(", ")],
     ];
     for (const [field, text] of fields)
       if (!field.matches(":focus") && field.value !== text) field.value = text;
@@ -245,7 +248,9 @@ export class AuthorScreen {
     this.#points.element.hidden = tab !== "points";
     this.#code.element.hidden = ["statement", "rows", "points"].includes(tab);
     this.#code.element.dataset.part = tab;
-    this.#hiddenField.hidden = tab !== "junit" && tab !== "rows";
+    this.#hiddenField.element.hidden = tab !== "junit" && tab !== "rows";
+    this.#hiddenField.render(faults);
+    if (tab === "points") this.#points.render(tests, faults);
     const hasSources = (tab === "starter" || tab === "other") && draft.list(tab).some(isSource);
     this.#toSolution.hidden = !hasSources;
     this.#renderGiven();
@@ -281,8 +286,8 @@ export class AuthorScreen {
   /** Open a tab. If the settings are invalid, only the tab with their text opens, where they can be repaired.
    * @param {Tab} tab */
   async #select(tab) {
-    this.#code.leave();
     this.#notice.clear();
+    this.#code.leave();
     if ([tab, this.#view.tab].includes("other")) {
       try {
         await this.#draft.settle();
@@ -295,15 +300,16 @@ export class AuthorScreen {
     if (this.#view.tab === "other" && tab !== "other") await this.#draft.findRoles();
     this.#update({ tab });
     this.#fillEditor();
+    this.#inspect(0);
   }
 
   /** Give the editor of the open tab the draft's content, after something else has changed that. */
   #fillEditor() {
-    const { tab, tests } = this.#view;
+    const { tab } = this.#view;
     if (tab === "rows") this.#rows.show();
-    else if (tab === "points") this.#points.show(tests);
+    else if (tab === "points") this.#points.show();
     else if (tab !== "statement") this.#code.show(tab);
-    this.#renderGiven();
+    this.#render();
   }
 
   /** Bring all edits into the folder. The preview may change the title, which is a setting, hence the second write. */
@@ -356,6 +362,7 @@ export class AuthorScreen {
       throw new Error(`the row “${emptyCall}” under Inputs and calls is empty: fill or remove it`);
     this.#showCheck({ kind: "running" }, "Checking.");
     await this.#collectEdits();
+    await this.#refuseWrongFields();
     const [editCount, origin] = [draft.edits, draft.state.origin];
     this.#checkedEdits = editCount;
     const result = await this.#publisher.check(
@@ -366,10 +373,20 @@ export class AuthorScreen {
     this.#offerWithheld(report);
     if (origin && !draft.state.origin)
       this.#notice.show(`${origin.name} was deleted. Publish makes a new exercise.`);
-    this.#update({ tests: report.tests });
+    if (editCount === draft.edits) this.#inspector.adopt(report.tests);
     const summary = `Ready to publish: ${summarizeReport(report)}. ${mentionWarnings(report)}`;
     this.#showCheck({ kind: "passed", result, editCount }, summary);
     this.#adoptRoles(report.roles);
+  }
+
+  /** Throw an error that names the fields with wrong values, if there are any. */
+  async #refuseWrongFields() {
+    await this.#inspector.judgeSettings();
+    const lines = this.#inspector.settingFaults.flatMap(({ place, text }) => {
+      const field = nameField(place.join("."));
+      return field ? `${field}: ${text}` : [];
+    });
+    if (lines.length) throw new Error(lines.join("\n"));
   }
 
   /** Offer to give students the starter files that the check has withheld.
@@ -396,8 +413,7 @@ export class AuthorScreen {
     const before = countFiles();
     this.#code.leave();
     this.#draft.assignRoles(roles);
-    const showsTests = tab === "points" && !this.#points.element.matches(":focus-within");
-    if (showsTests || before !== countFiles()) this.#fillEditor();
+    if (before !== countFiles()) this.#fillEditor();
   }
 
   /** Return the result of the last check, if the folder has not changed since. */
@@ -470,12 +486,16 @@ export class AuthorScreen {
     const isRemovable = (tab === "starter" || tab === "junit") && this.#draft.list(tab).length > 0;
     /** @type {[string, () => unknown]} */
     const removal = [`Remove all of “${TABS[tab][0]}”`, () => this.#code.removeAll()];
+    const { origin } = this.#draft.state;
+    /** @type {[string, () => unknown]} */
+    const deletion = ["Delete the exercise…", () => this.#owner.deleteExercise(origin?.id ?? "")];
     return [
       ["Download as a zip file", () => this.#download().catch(this.#showError)],
       ["Add images or data…", () => this.#addFiles()],
       ...(isRemovable ? [removal] : []),
       ["Open other files…", () => this.#discard(true).catch(this.#showError)],
       ["Discard the changes…", () => this.#discard().catch(this.#showError)],
+      ...(origin ? [deletion] : []),
     ];
   }
 

@@ -1,18 +1,31 @@
 // Doubts about points, each as a choice of its answers.
 
 import { el } from "./dom.js";
+import { nameField } from "./field-names.js";
 import { showForm, showMessage } from "./forms.js";
 import { formatPoints } from "./grade-notes.js";
 import { capitalize, drawText } from "./hints.js";
+import { reword } from "./wording.js";
 
 /** @typedef {NonNullable<Doubt["evidence"]>[number]} Evidence */
 
-/** Return a change of assignment.yml. JSON is YAML too.
- * @param {Answer} answer */
+/** Describe the change of a setting by its fields, or else as assignment.yml has it. JSON is YAML too.
+ * @type {(key: string, value: unknown) => string[]} */
+function describeSetting(key, value) {
+  const isMapping = value && typeof value === "object" && !Array.isArray(value);
+  const changes = isMapping
+    ? Object.entries(value).map(([name, each]) => [`${key}.${name}`, each])
+    : [[key, value]];
+  if (!changes.length || !changes.every(([setting]) => nameField(setting)))
+    return [`${key}: ${JSON.stringify(value)}`];
+  return changes.map(([setting, each]) => `${nameField(setting)}: ${[each ?? "empty"].flat().join(", ")}`);
+}
+
+/** @param {Answer} answer */
 const drawSettings = ({ settings = {} }) =>
-  Object.entries(settings).map(([key, value]) =>
-    el("code", { class: "setting" }, `${key}: ${JSON.stringify(value)}`),
-  );
+  Object.entries(settings)
+    .flatMap(([key, value]) => describeSetting(key, value))
+    .map((text) => el("code", { class: "setting" }, text));
 
 /** @param {Evidence} evidence */
 function describePoints({ points, other_points: other, points_max: maximum }) {
@@ -55,7 +68,7 @@ function askForStudent(evidence, name, answers) {
 function askDoubt({ cause, code, answers, students = [], evidence = [] }, index, names) {
   const inputs = answers.map(() => el("input", { type: "radio", name: `doubt-${index}` }));
   const choices = answers.map((answer, at) => {
-    const text = el("span", {}, ...drawText(capitalize(answer.meaning)), ...drawSettings(answer));
+    const text = el("span", {}, ...drawText(capitalize(reword(answer.meaning))), ...drawSettings(answer));
     return el("label", {}, inputs[at] ?? "", text);
   });
   const rows = evidence
@@ -67,7 +80,7 @@ function askDoubt({ cause, code, answers, students = [], evidence = [] }, index,
     el(
       "legend",
       {},
-      ...drawText(capitalize(cause)),
+      ...drawText(capitalize(reword(cause))),
       " ",
       code ? el("span", { class: "tag quiet" }, code) : "",
     ),

@@ -4,6 +4,7 @@
 // The playground's `Workspace` shows copies of one part's files at a time. Only an edit writes them back to the
 // draft, because the workspace renames files after their classes, and viewing a part must not change it.
 
+import { followSolution, listSolutionClasses } from "./class-rename.js";
 import { button, el } from "./dom.js";
 import { baseName, isSource, isVisible, templateFor } from "./project.js";
 import { escapePattern, setNames } from "./test-rows.js";
@@ -63,10 +64,23 @@ export class FolderCode {
     return this.#empty.hidden ? this.#folder + this.#workspace?.project.active : "";
   }
 
-  /** Finish the editing: a file's name follows its class only after a delay. */
+  /** Finish the editing. A file's name follows its class only after a delay. The other files follow a class of the
+   * solution only now, because a name that is half typed may be that of another class. */
   leave() {
     if (this.#isEdited) this.#workspace?.updateNames();
     this.#isEdited = false;
+    const draft = this.#draft;
+    const { earlierClasses } = draft.state;
+    // A solution without any class is about to be replaced.
+    if (!earlierClasses || (earlierClasses.length && !listSolutionClasses(draft).length)) return;
+    draft.setEarlierClasses();
+    const own = JSON.stringify(this.#listOwn());
+    const [old, name] = followSolution(draft, earlierClasses) ?? [];
+    if (!name) return;
+    if (this.#workspace && own !== JSON.stringify(this.#listOwn())) this.show(this.#part);
+    this.#notice.show(
+      `The class ${old} is ${name} now, also in the starter code, the tests and the settings.`,
+    );
   }
 
   /** The element must be in the page.
@@ -177,6 +191,8 @@ export class FolderCode {
   #replace(files) {
     const draft = this.#draft;
     const own = this.#listOwn();
+    if (this.#part === "solution")
+      draft.setEarlierClasses(draft.state.earlierClasses ?? listSolutionClasses(draft));
     draft.replace(
       own,
       files.map((file) => ({ ...file, part: this.#part })),

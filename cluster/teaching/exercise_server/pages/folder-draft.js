@@ -20,6 +20,7 @@ import { formatSize, keepBytes } from "./text.js";
  * @property {string | null} parsed the text from which `values` come
  * @property {Record<string, string | null>} [partNames] the new names of the parts that the fields have renamed, by
  *   their published names; null for a removed part
+ * @property {string[]} [earlierClasses] those of the solution before the edits that the other files have yet to follow
  * @property {string | null} heading the statement's first one; null before the first preview
  */
 
@@ -259,6 +260,11 @@ export class FolderDraft extends EventTarget {
     if (JSON.stringify(names) === JSON.stringify(this.state.partNames ?? {})) return;
     this.state.partNames = names;
     this.changed();
+  }
+
+  /** @param {string[]} [classes] */
+  setEarlierClasses(classes) {
+    this.state.earlierClasses = classes;
   }
 
   /** Set the title. A heading that has been the title follows it, or students would see both.

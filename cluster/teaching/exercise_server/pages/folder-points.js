@@ -1,13 +1,14 @@
 // Fields for the keys of assignment.yml that give points and limit time. The gateway judges their values.
 
 import { button, el, icon, iconButton } from "./dom.js";
+import { findFault, markField } from "./field-marks.js";
 import { labelField } from "./forms.js";
 import { escapePattern, listRows } from "./test-rows.js";
 
 /** @typedef {import("./folder-draft.js").FolderDraft} FolderDraft */
 /** @typedef {[name: string, points: unknown, publishedName: string]} PartRow */
 
-/** Other text is passed on, so that Check refuses it. With three decimals, a comma may separate thousands.
+/** Other text is passed on, so that the gateway refuses it. With three decimals, a comma may separate thousands.
  * @param {string} text */
 const parseNumber = (text) =>
   /^\d{1,12}([.,]\d{1,2})?$/.test(text) ? Number(text.replace(",", ".")) : text || null;
@@ -27,30 +28,36 @@ const drawSection = (title, text, ...content) =>
 export class FolderPoints {
   element = el("div", { id: "points-and-time" });
   #draft;
+  /** For each control, the function that finds its fault.
+   * @type {Map<HTMLElement, (faults: SettingFault[]) => string>} */
+  #judges = new Map();
+  #tests = el("div");
+  /** @type {CheckedTest[] | undefined} */
+  #drawnTests;
 
   /** @param {FolderDraft} draft */
   constructor(draft) {
     this.#draft = draft;
   }
 
-  /** @param {CheckReport["tests"]} checked those of the last check, which alone finds JUnit's tests */
-  show(checked) {
+  /** Draw the fields with the draft's values. `render` adds those of the tests. */
+  show() {
     const draft = this.#draft;
+    this.#judges.clear();
+    this.#drawnTests = undefined;
+    this.#tests = el("div");
     const { values } = draft.state;
     /** @type {(key: string, label: string, hint: string) => HTMLElement} */
     const drawLimit = (key, label, hint) => {
       /** @param {unknown} value */
       const store = (value) => this.#setEntries("limits", { ...this.#read("limits"), [key]: value });
-      return labelField(key, label, drawNumber(values.limits?.[key], "The server's", store), hint);
+      const input = drawNumber(values.limits?.[key], "The server's", store);
+      return labelField(key, label, this.#watch(input, "limits", key), hint);
     };
     const total = drawNumber(values.out_of, "Their sum", (value) => draft.set("out_of", value));
+    this.#watch(total, "out_of");
     const sealed = el("input", { id: "sealed", type: "checkbox", checked: values.sealed === true });
     sealed.addEventListener("change", () => draft.set("sealed", sealed.checked || null));
-    const units = checked.filter(({ kind }) => kind === "unit").map(({ name }) => name);
-    const tests = [...units, ...listRows(draft)].map((name, index) =>
-      this.#drawTest(name, index, checked.find((test) => test.name === name)?.points),
-    );
-    const hasUnlisted = !units.length && draft.list("junit").length > 0;
     this.element.replaceChildren(
       drawSection(
         "The whole exercise",
@@ -66,9 +73,34 @@ export class FolderPoints {
           : "",
         el("label", {}, sealed, "Show nothing of the hidden tests until I release the results"),
       ),
-      drawSection("Points of each test", hasUnlisted ? "Check lists the JUnit tests here." : "", ...tests),
+      drawSection("Points of each test", "", this.#tests),
       this.#drawMarkedParts(),
     );
+  }
+
+  /** Show what the gateway has found: the tests with their points, and the wrong values.
+   * @type {(known: CheckedTest[], faults: SettingFault[]) => void} */
+  render(known, faults) {
+    if (known !== this.#drawnTests && !this.#tests.matches(":focus-within")) {
+      this.#drawnTests = known;
+      const units = known.filter(({ kind }) => kind === "unit").map(({ name }) => name);
+      const fields = [...units, ...listRows(this.#draft)].map((name, index) =>
+        this.#drawTest(name, index, known.find((test) => test.name === name)?.points),
+      );
+      const isWaiting = !units.length && this.#draft.list("junit").length > 0;
+      const hint = isWaiting ? el("p", { class: "muted" }, "No JUnit test has been found yet.") : "";
+      this.#tests.replaceChildren(hint, ...fields);
+    }
+    for (const [control, judge] of this.#judges)
+      if (this.element.contains(control)) markField(control, judge(faults));
+      else this.#judges.delete(control);
+  }
+
+  /** Let a control show the fault of a place in assignment.yml.
+   * @type {(control: HTMLElement, ...place: string[]) => HTMLElement} */
+  #watch(control, ...place) {
+    this.#judges.set(control, (faults) => findFault(faults, ...place));
+    return control;
   }
 
   /** @type {(name: string, index: number, checked?: number | null) => HTMLElement} */
@@ -88,7 +120,7 @@ export class FolderPoints {
     );
     // Points for one test would replace an imported scheme, and so change those of all other tests.
     input.disabled = checked === null && !(key in points);
-    return labelField(`points-${index}`, name, input);
+    return labelField(`points-${index}`, name, this.#watch(input, "points", key));
   }
 
   #drawMarkedParts() {
@@ -133,6 +165,10 @@ export class FolderPoints {
         store();
       });
       points.setAttribute("aria-label", "Points of this part");
+      // assignment.yml can't have a name twice, so only the page knows of that fault.
+      const isRepeated = () => Boolean(part[0]) && parts.some((each) => each !== part && each[0] === part[0]);
+      this.#judges.set(name, () => (isRepeated() ? "another part has this name too" : ""));
+      this.#judges.set(points, (faults) => (isRepeated() ? "" : findFault(faults, "manual", part[0])));
       const remove = () => {
         parts.splice(parts.indexOf(part), 1);
         store();
@@ -153,7 +189,7 @@ export class FolderPoints {
     };
     const add = button({}, addPart, icon("add"), "Add a part");
     const text = "You give these points in the gradebook. Students see their grade when you release it.";
-    return drawSection("Parts that you mark", text, list, add);
+    return drawSection("Parts that you mark", text, el("div", {}, this.#watch(list, "manual")), add);
   }
 
   /** @type {(key: string) => Record<string, unknown>} */

@@ -4,7 +4,7 @@ import { digest } from "./digest.js";
 import { decodeFolder, encodeFolder } from "./folder-draft.js";
 import { concernsField, GatewayError } from "./requests.js";
 
-/** @typedef {{name: string, revision: string, folder: ReturnType<typeof encodeFolder>}} Publication */
+/** @typedef {{name: string, new_name?: string, revision: string, folder: ReturnType<typeof encodeFolder>}} Publication */
 /** @typedef {import("./part-questions.js").PartNames} PartNames */
 
 /** Somebody else has published a version since the editing began. */
@@ -60,15 +60,11 @@ export class FolderPublisher {
     });
   }
 
-  /** Publish the folder, after giving its exercise the name in `fields`. Throws `Conflict`.
+  /** Publish the folder under the name in `fields`. A refusal leaves the exercise's name as it is. Throws `Conflict`.
    * @param {{name: string, parts?: PartNames}} fields
    * @param {string} [replaced] the revision of another's version that this one request may replace */
   async publish(fields, replaced) {
     const { origin } = this.#draft.state;
-    if (origin && origin.name !== fields.name) {
-      await this.#gateway.call("PUT", `v1/exercises/${origin.id}/name`, { name: fields.name });
-      this.#draft.setOrigin({ ...origin, name: fields.name });
-    }
     try {
       const published = await this.#send(fields, replaced);
       this.#unanswered = null;
@@ -91,14 +87,18 @@ export class FolderPublisher {
   /** @type {(fields: {name: string, dry_run?: boolean, parts?: PartNames}, replaced?: string) => Promise<PublishedFolder>} */
   async #send(fields, replaced) {
     const { folder, state } = this.#draft;
-    const body = { revision: replaced ?? state.origin?.revision ?? "", folder, ...fields };
+    /** @param {string} name the one that the exercise has on the gateway */
+    const address = (name) => ({ name, new_name: name === fields.name ? undefined : fields.name });
+    const revision = replaced ?? state.origin?.revision ?? "";
+    const body = { revision, folder, ...fields, ...address(state.origin?.name ?? fields.name) };
     /** @param {object} [changes] */
     const post = (changes) =>
       this.#gateway.call("POST", "v1/authoring/publications", { ...body, ...changes });
     try {
       return await post().catch(async (error) => {
-        const own = concernsField(error, "$.revision") && (await this.#findOwnRevision(body.name));
-        if (own) return post({ revision: own, parts: undefined }); // the marks have moved already
+        const own = concernsField(error, "$.revision") && (await this.#findOwnVersion(body.name));
+        // The marks have moved already.
+        if (own) return post({ revision: own.revision, ...address(own.name), parts: undefined });
         throw error;
       });
     } catch (error) {
@@ -108,15 +108,17 @@ export class FolderPublisher {
     }
   }
 
-  /** Return the newest revision of an exercise if the unanswered request has made it, and else nothing.
+  /** Return an exercise's present name and revision if the unanswered request has made its newest version.
    * @param {string} name */
-  async #findOwnRevision(name) {
+  async #findOwnVersion(name) {
     const sent = this.#unanswered;
-    const stored = sent?.name === name && (await this.#listExercises()).find((each) => each.name === name);
-    if (!sent || !stored) return "";
+    if (sent?.name !== name) return null;
+    const stored = (await this.#listExercises()).find((each) => each.name === (sent.new_name ?? name));
+    if (!stored) return null;
     const kept = await fetchKept(this.#gateway, stored.id);
     const folder = kept && encodeFolder(kept.folder.name, decodeFolder(kept.folder));
-    return kept && JSON.stringify(folder) === JSON.stringify(sent.folder) ? kept.revision : "";
+    const isOwn = kept && JSON.stringify(folder) === JSON.stringify(sent.folder);
+    return isOwn ? { name: stored.name, revision: kept.revision } : null;
   }
 
   /** Let the draft follow a renamed exercise, or become a new one if its exercise was deleted.

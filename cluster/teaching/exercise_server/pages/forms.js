@@ -4,6 +4,7 @@ import { openDialog } from "./dialogs.js";
 import { button, el } from "./dom.js";
 import { formatError } from "./grade-notes.js";
 import { drawPreview } from "./preview.js";
+import { GatewayError } from "./requests.js";
 
 /**
  * @typedef {object} Field
@@ -179,6 +180,16 @@ function keepTexts(dialog, title) {
   });
 }
 
+/** Mark the control that a refusal concerns. The cure may be an edit of any field of its form.
+ * @type {(control: HTMLElement, form: HTMLElement) => void} */
+function markUntilEdit(control, form) {
+  control.setAttribute("aria-invalid", "true");
+  form.addEventListener("input", () => control.removeAttribute("aria-invalid"), {
+    once: true,
+    capture: true,
+  });
+}
+
 /** Show a form, and return the result of `send`; null if it was cancelled.
  * The form stays open during the request, after a refusal, and if `send` returns null.
  * @template T
@@ -214,6 +225,9 @@ export async function showForm(parent, { title, text, content, action, send }) {
       return result;
     } catch (refusal) {
       error.textContent = formatError(refusal);
+      const name = refusal instanceof GatewayError && refusal.path.split(".").at(-1);
+      const control = name ? form.elements.namedItem(name) : null;
+      if (control instanceof HTMLInputElement) markUntilEdit(control, form);
       return null;
     } finally {
       exit.disabled = false;

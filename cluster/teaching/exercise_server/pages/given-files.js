@@ -32,7 +32,7 @@ export class GivenFiles {
     this.element.hidden = !isOffered || ["", this.#draft.state.settingsFile].includes(path);
     this.#checkbox.checked = patterns.length > 0;
     this.#checkbox.disabled = patterns.some((each) => each !== escapePattern(path));
-    this.element.title = this.#checkbox.disabled ? `assignment.yml has show: ${patterns.join(", ")}` : "";
+    this.element.title = this.#checkbox.disabled ? `Students get all of: ${patterns.join(", ")}` : "";
   }
 
   /** @type {(paths: string[], isGiven: boolean) => void} */

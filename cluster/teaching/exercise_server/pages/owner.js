@@ -3,6 +3,7 @@
 import { createCourseChoice, createOpening, listViewers, nameClass } from "./audience.js";
 import { AuthorScreen } from "./author-screen.js";
 import { importClassList } from "./class-list.js";
+import { deleteExercise } from "./deletion.js";
 import { confirm } from "./dialogs.js";
 import { button, el, icon } from "./dom.js";
 import { FolderChoiceScreen } from "./folder-choice.js";
@@ -21,7 +22,7 @@ import { formatError } from "./grade-notes.js";
 import { showOffer } from "./offer.js";
 import { showLinks } from "./publication.js";
 import { reviewRegrade } from "./regrade.js";
-import { concernsField } from "./requests.js";
+import { concernsField, hasStatus } from "./requests.js";
 import { handOver } from "./sign-out.js";
 import { StartScreen } from "./start-screen.js";
 import { showClassLinks } from "./student-links.js";
@@ -97,7 +98,7 @@ export class Owner {
     return this.#start;
   }
 
-  /** Return nothing for a draft that was published or discarded. A saved draft may have changed in another tab.
+  /** Return nothing for a draft that was published or discarded, and for a deleted exercise. A saved draft may have changed in another tab.
    * @type {(key: string, opensOther?: boolean) => Promise<AuthorScreen | FolderChoiceScreen | null>} */
   async #prepareEditor(key, opensOther) {
     const next = this.#next;
@@ -110,8 +111,13 @@ export class Owner {
     if ((await listSaved(this.gateway)).some(({ id }) => id === key))
       return this.#addEditor(await FolderDraft.restore(this.gateway, key));
     if (!isExerciseKey(key)) return null;
-    /** @type {Exercise} */
-    const { id, name, version } = await this.gateway.call("GET", `v1/exercises/${key}`);
+    /** @type {Exercise | null} */
+    const exercise = await this.gateway.call("GET", `v1/exercises/${key}`).catch((error) => {
+      if (!hasStatus(error, 404)) throw error;
+      return null;
+    });
+    if (!exercise) return opensOther ? new FolderChoiceScreen(this, null) : null;
+    const { id, name, version } = exercise;
     const origin = { id, name, revision: `${id}.${version}` };
     if (opensOther) return new FolderChoiceScreen(this, origin, "They replace its files when you publish.");
     try {
@@ -159,10 +165,15 @@ export class Owner {
     this.page.go({ edit: draft.state.origin?.id ?? NEW, opensOther }, true);
   }
 
-  /** @param {{id: string, title: string, revision: string}} draft */
-  discardSaved({ id, title, revision }) {
+  /** @param {string} id */
+  deleteExercise(id) {
+    return this.#attempt(() => deleteExercise(this.page, id));
+  }
+
+  /** @type {(draft: {id: string, title: string, revision: string}, description: string) => Promise<void>} */
+  discardSaved({ id, title, revision }, description) {
     return this.#attempt(async () => {
-      const text = "It is not published, and can't be restored.";
+      const text = `This draft was ${description}. It is not published, and can't be restored.`;
       if (!(await confirm(this.page.root, `Discard the draft “${title}”?`, text, "Discard"))) return;
       await deleteSaved(this.gateway, id, revision).finally(() => this.page.refresh());
     });

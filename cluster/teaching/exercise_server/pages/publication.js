@@ -10,6 +10,7 @@ import {
 } from "./audience.js";
 import { drawRemarks, drawStarter, mentionWarnings, summarizeReport } from "./check-report.js";
 import { button, el } from "./dom.js";
+import { watchField } from "./field-marks.js";
 import {
   createNameInput,
   drawField,
@@ -52,8 +53,15 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
   const course = await createCourseChoice(gateway, { none: true, selected: page.view.course?.id, hint });
   const name = createNameInput(statedName || proposeName(report.title));
   const practice = el("input", { type: "checkbox", name: "practice" });
+  const deadline = timeField("deadline", "Deadline", null, "Optional, in your time zone.");
+  // The gateway would notice this only at the end of a whole check.
+  const readDeadline = () => {
+    const [opens, ends] = [opening.read(), deadline.read()];
+    if (opens && ends && ends <= opens) throw new Error("Deadline: choose a time after “Opens”");
+    return ends;
+  };
   const rules = [
-    timeField("deadline", "Deadline", null, "Optional, in your time zone."),
+    { ...deadline, read: readDeadline },
     numberField("attempts", "Attempts", null, { min: 1, max: 1000, placeholder: "Any number" }),
   ];
   const followCourse = () => {
@@ -67,6 +75,7 @@ export async function publishFirstVersion({ page, gateway, limits }, { report },
     return groups.filter(Boolean).map((who) => ({ who, rules }));
   });
   opening.follow(course.select, course.name, practice);
+  for (const rule of rules) watchField(rule, opening.field);
   const send = () =>
     publish({
       name: name.value.trim(),

@@ -14,7 +14,8 @@ export const UNREACHABLE = { status: 0, detail: "the server can't be reached" };
 export class GatewayError extends Error {
   /** @param {Pick<Problem, "status" | "detail" | "unconfirmed" | "path" | "doubts">} problem */
   constructor({ status, detail, unconfirmed, path = "", doubts = [] }, headers = new Headers()) {
-    super(reword(detail));
+    // A teacher has never seen the request's JSON, so its path would explain nothing.
+    super(reword(path && detail.startsWith(`${path}: `) ? detail.slice(path.length + 2) : detail));
     this.headers = headers;
     this.status = status;
     this.transient = TRANSIENT.includes(status);

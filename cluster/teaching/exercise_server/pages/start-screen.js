@@ -104,7 +104,7 @@ export class StartScreen {
     /** @type {(items: readonly {id: string}[], id: string) => boolean} */
     const has = (items, id) => items.some((item) => item.id === id);
     const items = [
-      ...drafts.filter(({ id }) => !has(exercises, id)).map((draft) => this.#drawDraft(draft)),
+      ...drafts.filter(({ id }) => !has(exercises, id)).map((draft) => this.#drawDraft(draft, drafts)),
       ...exercises.map((exercise) => this.#drawExercise(exercise, has(drafts, exercise.id))),
     ];
     const sorted = courses.toSorted((one, other) => Number(one.archived) - Number(other.archived));
@@ -123,15 +123,27 @@ export class StartScreen {
     );
   }
 
-  /** @param {Draft} draft */
-  #drawDraft(draft) {
+  /** Two tabs can make two drafts with one title within a minute.
+   * @type {(draft: Draft, newestFirst: Draft[]) => HTMLElement} */
+  #drawDraft(draft, newestFirst) {
     const { id, title, saved } = draft;
+    const namesakes = newestFirst.filter((other) => other.title === title);
+    const time = saved && new Date(saved).toLocaleString([], { dateStyle: "medium", timeStyle: "medium" });
+    const saving = time ? `saved ${time}` : "not saved";
+    const rank = namesakes[0] === draft ? "the newest" : "an older one";
     return drawItem(
       () => this.#owner.edit(id),
       title || "New exercise",
-      ["Continue to edit", saved ? `saved ${formatDate(saved, false)}` : "not saved"],
+      [
+        "Continue to edit",
+        saving,
+        namesakes.length > 1 && `${rank} of ${namesakes.length} drafts with this title`,
+      ],
       drawTag("unfinished", "caution"),
-      saved && drawAction("remove", "Discard", `Discard ${title}`, () => this.#owner.discardSaved(draft)),
+      saved &&
+        drawAction("remove", "Discard", `Discard ${title}, ${saving}`, () =>
+          this.#owner.discardSaved(draft, saving),
+        ),
     );
   }
 
@@ -157,6 +169,7 @@ export class StartScreen {
       isUnfinished ? drawTag("unfinished", "caution") : "",
       drawAction("share", "Links", `Links of ${title}`, () => owner.showLinks(id)),
       drawAction("rename", "Edit", `Edit ${title}`, () => owner.edit(id)),
+      drawAction("remove", "Delete…", `Delete ${title}`, () => owner.deleteExercise(id)),
     );
   }
 

@@ -1,9 +1,13 @@
 // The gateway words its messages for a terminal. A page shows local times instead, and names its own buttons.
 
+import { nameField } from "./field-names.js";
 import { formatDate } from "./grade-notes.js";
 
 const TIME = /\b(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) (?:UTC|([+-]\d\d)(\d\d))/g;
 const COMMAND = /(\brun )?`(?:javacluster )?(\w+ \w+)[^`]*`(?:, or use \w+ on the teacher's page)?/g;
+
+/** A problem of assignment.yml: the file's path, the setting, the reason, and perhaps the line. */
+const SETTING = /^(?:.*\/)?assignment\.ya?ml(?:\.txt)?: (.+?): (.*?)(?: \(line \d+\))?$/gim;
 
 /** What replaces each command. One that is missing here has no button. */
 const BUTTONS = new Map([
@@ -22,8 +26,20 @@ const BUTTONS = new Map([
  * @type {[RegExp, string][]} */
 const FIELDS = [
   [/`limits: \{cpu_s: ([\d.]+)\}` in assignment\.yml/g, "$1 s as the time limit under “Grading”"],
-  [/raise `limits`(?= in assignment\.yml)/g, "raise the time limit under “Grading”, or `limits`"],
-  [/`points` in assignment\.yml/g, "the points under “Grading”"],
+  [
+    /more time, memory or output, raise `limits`/g,
+    "more time, raise “Time limit” under “Grading”. For more memory or output, raise `limits`",
+  ],
+  [/(?<!output, )raise `limits`(?: in assignment\.yml)?/g, "raise “Time limit” under “Grading”"],
+  [/set `limits: \{cpu_s: SECONDS\}` in assignment\.yml/g, "set “Time limit” under “Grading”"],
+  [/`points` in assignment\.yml|(?<=[Ss]et )`points`$/g, "the points under “Grading”"],
+  [/assignment\.yml gives points to/g, "“Grading” gives points to"],
+  [/under `calls`(?: in assignment\.yml)?/g, "under “Inputs and calls”"],
+  [/`calls` in assignment\.yml/g, "calls under “Inputs and calls”"],
+  [
+    /`sealed` withholds only hidden tests: .*/g,
+    "“Show nothing of the hidden tests” under “Grading” needs a hidden test: hide one, or write * under “Hidden tests”",
+  ],
   [/`sealed: true` in assignment\.yml/g, "sealed results, which “Edit” has under “Grading”"],
   [/list it under `show` in assignment\.yml/g, "tick “Give this file to students” under “Other files”"],
 ];
@@ -31,6 +47,9 @@ const FIELDS = [
 /** @param {string} message */
 export const reword = (message) =>
   FIELDS.reduce((text, [advice, field]) => text.replace(advice, field), message)
+    .replace(SETTING, (whole, setting, reason) =>
+      nameField(setting) ? `${nameField(setting)}: ${reason}` : whole,
+    )
     .replace(TIME, (_, day, time, hours, minutes) =>
       formatDate(`${day}T${time}${hours ? `${hours}:${minutes}` : "Z"}`),
     )

@@ -7,6 +7,7 @@ from functools import partial
 from http import HTTPStatus
 
 from msgspec import UNSET
+from msgspec.structs import asdict
 
 from cluster.errors import ConfigError
 from cluster.gateway.core_bridge import SubmitOptions
@@ -22,7 +23,7 @@ from cluster.teaching.exercise_server.routes.declarations import describe_public
 from cluster.teaching.exercise_server.routes.endpoints import Rendering, teacher_route
 from cluster.teaching.exercise_server.routes.teacher_routes import Publisher
 from cluster.teaching.exercise_server.service.problems import Conflict, TooLarge
-from cluster.teaching.exercise_server.service.teachers import TeacherCall
+from cluster.teaching.exercise_server.service.teachers import TeacherCall, Transaction
 from cluster.teaching.exercise_server.store.exercises import ExerciseRecord
 from cluster.teaching.scoring.files.folders import FolderTooLarge, check_folder, check_size
 from cluster.teaching.scoring.published.version import STATEMENT_MAX
@@ -65,7 +66,7 @@ class AuthoringRoutes(Publisher):
     @teacher_route("POST", api.SETTINGS, "changeSettings", api.SettingsText)
     async def change_settings(self, call: TeacherCall, asked: api.SettingsChange) -> api.SettingsText:
         """Read or change an assignment.yml."""
-        task = messages.ChangeSettings(asked)
+        task = messages.ChangeSettings(asked, asdict(self._context.limits_max))
         try:
             messages.encode_message(task)
         except OverflowError as error:
@@ -87,8 +88,8 @@ class AuthoringRoutes(Publisher):
         It is verified as by `javacluster publish`, and its version is stored with its files.
         """
         await _check(call, partial(check_folder, asked.folder))
-        check_earlier = partial(_check_revision, asked)
-        check_earlier(await call.transact(lambda each: each.find_named(asked.name), is_reading=True))
+        check_earlier = partial(_check_earlier, asked)
+        await call.transact(lambda each: check_earlier(each, each.find_named(asked.name)), is_reading=True)
         options = SubmitOptions(tenant=call.tenant, correlation=correlation_of(call.request))
         programs = CheckPrograms(self._context, self._runner, options)
         checked = await self._checkers.perform(
@@ -106,7 +107,7 @@ class AuthoringRoutes(Publisher):
             asked.course_id,
             asked.parts,
         )
-        exercise = await self.store_version(call, publication, check_earlier)
+        exercise = await self.store_version(call, publication, check_earlier, asked.new_name or "")
         revision = asked.revision if asked.dry_run else name_revision(exercise.id, exercise.version)
         status = HTTPStatus.OK if asked.dry_run or asked.revision else HTTPStatus.CREATED
         published = api.PublishedFolder(exercise, revision, checked.report)
@@ -133,6 +134,17 @@ async def _check(call: TeacherCall, check: Callable[[], None]) -> None:
 def name_revision(exercise: str, version: int) -> str:
     """Return the `revision` of a version. It has the id, as a deleted exercise's name can be used again."""
     return f"{exercise}.{version}"
+
+
+def _check_earlier(
+    asked: api.FolderPublication, transaction: Transaction, stored: ExerciseRecord | None
+) -> None:
+    """Refuse a publication that does not fit the stored exercises."""
+    _check_revision(asked, stored)
+    if asked.new_name:
+        if stored is None:
+            raise invalid("$.new_name", "a new exercise has only its `name`")
+        transaction.check_new_name(stored, asked.new_name)
 
 
 def _check_revision(asked: api.FolderPublication, stored: ExerciseRecord | None) -> None:

@@ -50,9 +50,7 @@ class OwnerRoutes(Endpoints):
 
         No other exercise of the tenant may have that name.
         """
-        record = transaction.find_exercise(exercise)
-        if transaction.find_named(asked.name) not in (None, record):
-            raise Conflict(f"you have an exercise {asked.name} already: choose another name", path="$.name")
+        transaction.check_new_name(transaction.find_exercise(exercise), asked.name)
         exercises.rename(transaction.execute, exercise, asked.name)
         return asked
 

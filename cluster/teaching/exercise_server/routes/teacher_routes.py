@@ -82,9 +82,13 @@ class Publisher(Endpoints):
         self,
         call: TeacherCall,
         asked: Publication,
-        check_earlier: Callable[[ExerciseRecord | None], None] = lambda _earlier: None,
+        check_earlier: Callable[[Transaction, ExerciseRecord | None], None] = lambda *_: None,
+        new_name: str = "",
     ) -> Exercise:
-        """Perform a publication. `check_earlier` may refuse it in the transaction that would store it."""
+        """Perform a publication. `check_earlier` may refuse it in the transaction that would store it.
+
+        An existing exercise gets `new_name`, if there is one, in that transaction too.
+        """
         content = await self._join_content(call.tenant, asked) if asked.uploads else asked.content
         try:
             loaded = await call.offload(MIB, partial(load_version, content, self._context.limits_max.cpu_s))
@@ -95,13 +99,15 @@ class Publisher(Endpoints):
         new = NewVersion(first, content, digest, await self._find_same_tests(call, asked.name, loaded))
 
         def store(source: Transaction, earlier: ExerciseRecord | None) -> Exercise:
-            check_earlier(earlier)
+            check_earlier(source, earlier)
             dated = asked
             if earlier and asked.rules.release:
                 rules = date_release(earlier.rules, asked.rules, source.now)
                 dated = msgspec.structs.replace(asked, rules=rules)
             with open_change(source, find_extent(source.execute, earlier or first, asked)) as target:
                 before = _begin_change(target.engine, earlier) if earlier else None
+                if earlier and new_name:
+                    exercises.rename(target.execute, earlier.id, new_name)
                 record, course, parts = store_publication(target.engine, earlier, new, dated, target.now)
                 if is_misread_by_last_release(loaded.version.rubric):
                     target.engine.lock_out_last_release()

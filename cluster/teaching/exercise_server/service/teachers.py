@@ -31,7 +31,7 @@ from cluster.teaching.exercise_server.service.credentials import (
     read_bearer,
 )
 from cluster.teaching.exercise_server.service.documents import describe_exercise
-from cluster.teaching.exercise_server.service.problems import Forbidden, NotFound
+from cluster.teaching.exercise_server.service.problems import Conflict, Forbidden, NotFound
 from cluster.teaching.exercise_server.service.recorder import Reason, record_grades, record_stale
 from cluster.teaching.exercise_server.service.standings import (
     Cohort,
@@ -204,6 +204,11 @@ class Transaction:
 
     def find_named(self, name: str) -> ExerciseRecord | None:
         return exercises.find_named(self.execute, self.call.tenant, name)
+
+    def check_new_name(self, exercise: ExerciseRecord, name: str) -> None:
+        """Refuse to give an exercise the name of another exercise of the tenant."""
+        if (other := self.find_named(name)) and other.id != exercise.id:
+            raise Conflict(f"you have an exercise {name} already: choose another name", path="$.name")
 
     def find_course(self, course: str) -> CourseRecord:
         """The caller must check a link's exercise."""

@@ -12,7 +12,7 @@ from msgspec import UNSET, Meta, UnsetType
 
 from cluster.api.returned_files import is_valid_name
 from cluster.api.schemas import LibraryName, Lint
-from cluster.config.schema_errors import NOT_A_KEY, faults
+from cluster.config.schema_errors import NOT_A_KEY, faults, written
 from cluster.config.section import Section
 from cluster.config.yaml import Scalar, find_repeated_keys, one_line, read_scalars, with_lines
 from cluster.errors import ConfigError
@@ -460,10 +460,11 @@ class Settings(Section, frozen=True):
     def _check_manual(self) -> Iterator[str]:
         if len(self.manual) > MANUAL_PARTS_MAX or not all(map(_PART_NAME.fullmatch, self.manual)):
             yield f"$.manual: name at most {MANUAL_PARTS_MAX} parts, each with 1 to 60 characters"
-        if not all(self.manual.values()):
-            yield "$.manual: give each part more than 0 points, as in `{Design: 20}`"
+        for name, points in self.manual.items():
+            if not points:
+                yield f"{written(('manual', name))}: give this part more than 0 points"
         if self.out_of is not UNSET and self.out_of < (total := sum(self.manual.values())):
-            yield f"$.out_of: it includes the {total:g} points under `manual`: raise it, or lower those"
+            yield f"$.out_of: it includes the marked parts' {total:g} points: raise it, or lower those"
 
     def _check_cases(self) -> Iterator[str]:
         """Yield the contradictions among the keys of input/output tests."""

@@ -66,6 +66,7 @@ def describe(files=TESTS, name="new", **fields):
         (describe(name="twice"), 409, "already"),
         (describe(name="twice", revision=f"{'0' * 32}.1"), 409, "somebody has published version 1"),
         (describe(revision=f"{'0' * 32}.1"), 409, "any more"),
+        (describe(new_name="newer"), 422, "$.new_name"),
     ],
 )
 def test_publication_is_refused_before_a_reader_starts(silent, body, status, words):
@@ -243,6 +244,29 @@ def test_version_that_is_published_during_a_check_is_not_overwritten(silent):
     status, problem = silent.read(sent)
     assert (status, problem["path"]) == (409, "$.revision")
     assert silent.call("GET", silent.path, "ann")[1]["version"] == 2
+
+
+@pytest.mark.parametrize(
+    ("meanwhile", "fields", "status", "name"),
+    [
+        ("", {}, 200, "double"),
+        ("", {"dry_run": True}, 200, "twice"),
+        ("", {"rules": {"late_until": "2030-01-01T00:00:00Z"}}, 422, "twice"),
+        ("twice", {}, 409, "twice"),
+        ("double", {}, 409, "twice"),
+    ],
+)
+def test_exercise_is_renamed_only_with_its_new_version(silent, meanwhile, fields, status, name):
+    asked = describe(name="twice", new_name="double", revision=f"{silent.exercise['id']}.1", **fields)
+    sent = silent.send("POST", api.PUBLICATIONS, "ann", asked)
+    if meanwhile:
+        silent.call("POST", "/v1/exercises", "ann", describe_publication() | {"name": meanwhile})
+    report = api.CheckReport("", 0, False, "", (), (), (), "", (), (), (), ())
+    checked = msgspec.msgpack.encode(messages.CheckedFolder(encode_version(build_version()), report))
+    silent.started[0].protocol.outReceived(messages.encode_message(messages.Done(checked)))
+    found, body = silent.read(sent)
+    assert (found, silent.call("GET", silent.path, "ann")[1]["name"]) == (status, name)
+    assert status != 200 or body["exercise"]["name"] == "double"
 
 
 @pytest.mark.exhaustive
