@@ -12,6 +12,8 @@ final class LoopThreads {
     /** The thread of Jupiter's {@code @Timeout}. It only interrupts the test, which no checked round notices. */
     private static final String WATCHER = "junit-jupiter-timeout-watcher";
 
+    private static final long END_MS = 200;
+
     private final Thread main = Thread.currentThread();
     private final List<Thread> ofJvm = list();
     private List<Thread> beforeTest = List.of();
@@ -19,6 +21,19 @@ final class LoopThreads {
     /** Notes the threads that earlier tests have left behind. */
     void beginTest() {
         beforeTest = list();
+    }
+
+    /** Lets JUnit's threads of a stopped test end. Protected tests get a new JVM after a failure that leaves a thread. */
+    void awaitTimers() {
+        try {
+            for (Thread thread : list()) {
+                if (!contains(beforeTest, thread) && !thread.getName().equals(WATCHER)) {
+                    thread.join(END_MS);
+                }
+            }
+        } catch (InterruptedException byTimer) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     boolean isMain() {

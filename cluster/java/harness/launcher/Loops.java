@@ -160,6 +160,9 @@ public final class Loops {
 
     private synchronized String enter(int next) {
         String ended = proof;
+        if (ended != null) {
+            threads.awaitTimers();
+        }
         proof = null;
         waits = 0;
         periods.clear();
