@@ -47,6 +47,8 @@ TRIES_MAX = 3
 """How often a program is run that a fault of the cluster ended."""
 PAUSE_S = (0.1, 10.0)
 """The shortest and the longest pause before a call is sent again that the cluster did not take."""
+PREPARATION_PAUSE_S = 1.0
+"""The pause before a call is sent again whose JDK a worker is preparing for its first use."""
 
 _FINAL = frozenset({RefusalReason.UNSUPPORTED, RefusalReason.STOPPING})
 """Reasons of refusals that this gateway would only repeat."""
@@ -143,6 +145,9 @@ class SandboxFusion(Interface[CompatContext]):
                 if result.reason in _FINAL or clock.seconds() >= until:
                     return response
                 await deferLater(clock, min(max(result.retry_after_s, PAUSE_S[0]), PAUSE_S[1]))
+                continue
+            if result.preparing and clock.seconds() < until:
+                await deferLater(clock, PREPARATION_PAUSE_S)
                 continue
             if result.verdict in _FAULTS:
                 faults += 1

@@ -12,7 +12,7 @@ from twisted.web.client import ResponseNeverReceived
 from cluster.core.effects import Respond
 from cluster.core.events import RequestAbandoned, RequestArrived
 from cluster.gateway.auth.access import Access
-from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S
+from cluster.gateway.compat.sandboxfusion.routes import OUTAGE_S, PREPARATION_PAUSE_S, TRIES_MAX
 from cluster.limits import HIGHEST
 from cluster.wire.jobs import (
     Compilation,
@@ -99,6 +99,19 @@ def test_what_the_cluster_can_not_run_is_sent_again(gateway: Gateway) -> None:
     assert told(gateway, sent)[0] == 504
     assert answer(gateway, JobResult(Verdict.WORKER_LOST, "3 lost"))[1]["status"] == "SandboxError"
     assert answer(gateway, Refusal(RefusalReason.UNSUPPORTED, "no junit5"))[0] == 422
+
+
+@pytest.mark.parametrize("is_prepared", [True, False])
+def test_a_call_waits_while_its_jdk_is_prepared(gateway: Gateway, is_prepared: bool) -> None:
+    preparing = JobResult(Verdict.EXPIRED, "Java 25 is being prepared", preparing=True)
+    sent = send(gateway)
+    for _ in range(2 * TRIES_MAX):
+        gateway.answer(preparing)
+        gateway.clock.advance(PREPARATION_PAUSE_S)
+    gateway.clock.advance(OUTAGE_S)
+    for result in [GOOD] if is_prepared else [preparing] * TRIES_MAX:
+        gateway.answer(result)
+    assert told(gateway, sent)[0] == (200 if is_prepared else 504)
 
 
 def test_calls_wait_for_their_turn_and_one_whose_client_leaves_frees_its_place(gateway: Gateway) -> None:
