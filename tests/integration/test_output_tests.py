@@ -208,6 +208,16 @@ def test_a_second_scanner_is_explained_and_another_prompt_withholds_only_that_gr
     assert "    at Kiln.java:2\n" in text
 
 
+def test_a_solution_with_two_readers_defines_the_output_that_it_has_at_a_keyboard(grade):
+    reader = "new java.io.BufferedReader(new java.io.InputStreamReader(System.in))"
+    two = program("Kiln", f"System.out.println({reader}.readLine() + {reader}.readLine());")
+    one = program("Kiln", f"var in = {reader}; System.out.println(in.readLine() + in.readLine());")
+    grades = grade(
+        {"solution/Kiln.java": two, "1.in": "a\nb\n"}, ida={"Kiln.java": one}, jon={"Kiln.java": two}
+    )
+    assert (grades["ida"].points, grades["jon"].points) == (1, 1)
+
+
 def test_the_class_of_the_solution_starts_if_a_submission_has_it(grade):
     grades = grade(
         {"solution/Kiln.java": ADDS, "1.in": "20\n"},

@@ -59,7 +59,11 @@ from cluster.teaching.scoring.tasks.task import (
     omit_files,
     select_sources,
 )
-from cluster.teaching.scoring.tasks.typed_input import may_make_several_readers, run_typed_if_failed
+from cluster.teaching.scoring.tasks.typed_input import (
+    may_make_several_readers,
+    may_need_file,
+    run_typed_if_failed,
+)
 from cluster.teaching.scoring.tasks.visible_part import find_given
 
 INPUT_FILES_BYTES = 4 * MIB
@@ -165,12 +169,19 @@ class CaseTasks:
             if omitted not in programs:
                 programs[omitted] = Program(omit_files(own, runners) | given, uploads, secret)
             program = programs[omitted]
-            task = self._create_task(batch, options, program)
-            has_input = options.interactor is UNSET and any(each.case.stdin for each in batch)
-            if has_input and may_make_several_readers(program.sources.values()):
-                typed = self._create_task(batch, add_properties(options, TYPED_INPUT), program)
-                task = attrs.evolve(task, run=partial(run_typed_if_failed, task, typed))
-            yield task
+            yield self._choose_input(batch, options, program)
+
+    def _choose_input(self, batch: Sequence[PreparedCase], options: RunRequest, program: Program) -> Task:
+        """Return a task whose input is a file, is typed, or is tried both ways: see `typed_input`."""
+        task = self._create_task(batch, options, program)
+        sources = program.sources.values()
+        has_input = options.interactor is UNSET and any(each.case.stdin for each in batch)
+        if not (has_input and may_make_several_readers(sources, has_jars=bool(options.jars))):
+            return task
+        typed = self._create_task(batch, add_properties(options, TYPED_INPUT), program)
+        if batch[0].case.awaits_solution and not may_need_file(sources):
+            return typed
+        return attrs.evolve(task, run=partial(run_typed_if_failed, task, typed))
 
     def _create_task(self, batch: Sequence[PreparedCase], options: RunRequest, program: Program) -> Task:
         identity = self._environment.identity

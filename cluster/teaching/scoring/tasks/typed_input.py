@@ -2,7 +2,8 @@
 
 For example, a student's method creates a `Scanner` for each number. A terminal delivers one line at a time,
 so each `Scanner` gets its own. From a file, the first `Scanner` buffers all lines, and the second finds none.
-A failed test of such a program is repeated with its input delivered line by line.
+A failed test of such a program is repeated with its input delivered line by line. If the solution is such a
+program, it defines the expected outputs with typed input: with a file it might print `null`, and not fail.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from collections.abc import Iterable
 
 from msgspec.structs import replace
 
+from cluster.source.declarations import find_identifiers
 from cluster.source.lexer import mask_code
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
 from cluster.teaching.scoring.points.responses import ProgramOutcome
@@ -25,14 +27,20 @@ _STATIC_READER = re.compile(rf"\bstatic\s++{_DECLARATION}")
 _LOCAL_READER = re.compile(rf"[;{{}}]\s*+(?:try\s*+\(\s*+)?{_DECLARATION}")
 _BUFFERED = re.compile(r"(?:Scanner|Reader)\s*+\(\s*+\Z")
 _MAIN = re.compile(r"\bmain\s*+\(")
+_READLN = re.compile(r"\breadln\b")
+_RAW_READS = frozenset({"available", "read", "ready"})
 
 
-def may_make_several_readers(sources: Iterable[str]) -> bool:
-    """Whether a program names `System.in` in several places, or in one place that may run several times."""
-    codes = [mask_code(text) for text in sources if "System" in text]
+def may_make_several_readers(sources: Iterable[str], *, has_jars: bool = False) -> bool:
+    """Whether a program names `System.in` in several places, or in one place that may run several times.
+
+    `IO.readln` has a reader of its own, and so may a class in a jar, such as a textbook's `StdIn`.
+    """
+    codes = [mask_code(text) for text in sources if "System" in text or "readln" in text]
     uses = [(code, found.start()) for code in codes for found in _INPUT.finditer(code)]
-    if len(uses) != 1:
-        return bool(uses)
+    has_readln = any(map(_READLN.search, codes))
+    if len(uses) != 1 or has_jars or has_readln:
+        return bool(uses) or (has_jars and has_readln)
     ((code, at),) = uses
     context = code[max(0, at - _CONTEXT_MAX) : at]
     if not _BUFFERED.search(context):
@@ -41,6 +49,11 @@ def may_make_several_readers(sources: Iterable[str]) -> bool:
         return False
     mains = [found.end() for found in _MAIN.finditer(code)]
     return not (len(mains) == 1 and _LOCAL_READER.search(context) and _is_in_own_block(code[mains[0] : at]))
+
+
+def may_need_file(sources: Iterable[str]) -> bool:
+    """Whether a program may rely on getting all input at once, as `while (in.ready())` does."""
+    return any(_RAW_READS & find_identifiers(source) for source in sources)
 
 
 def _is_in_own_block(code: str) -> bool:

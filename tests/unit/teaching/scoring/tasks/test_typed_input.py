@@ -31,10 +31,17 @@ def program(body="", members=""):
         (program(members=READER), True),
         (program() + f"class B {{ void ask() {{ {READER} }} }}", True),
         (program("InputStream in = System.in;"), True),
+        (program("IO.readln(); IO.readln();"), False),
+        (program(f"{READER} IO.readln();"), True),
     ],
 )
 def test_only_a_reader_that_is_created_once_rules_a_second_one_out(source, several):
     assert may_make_several_readers([source]) is several
+
+
+def test_a_jar_may_have_the_other_reader():
+    assert may_make_several_readers([program(READER)], has_jars=True)
+    assert not may_make_several_readers([program("StdIn.readInt();")], has_jars=True)
 
 
 def run(*outcomes):
