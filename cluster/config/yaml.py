@@ -33,6 +33,9 @@ _INVISIBLE_IN_SYNTAX = re.compile(
 """Such a character where an author means white space: as indentation, after a dash, or beside a key's colon.
 Inside a text it is a character like any other, as in French `Attention : …`."""
 
+_SPECIAL_SPACES = "\u00a0\u2007\u200b\u202f\u2060\u3000\ufeff"
+"""Around a value without quotes, these are dropped like spaces: otherwise `10` would become a text."""
+
 _NUMBER_BITS_MAX = 14_284
 """A longer number stays a text, because Python refuses to print more than 4,300 digits, even in a message."""
 
@@ -79,13 +82,14 @@ class _Loader(yaml.SafeLoader):
         """Refuse a special space or an invisible character that YAML would take for a part of a key."""
         found = _INVISIBLE_IN_SYNTAX.match(self.buffer, self.pointer) if self.allow_simple_key else None
         if found:
-            character = found["character"]
-            raise ConfigError(
-                f"not YAML: line {self.line + 1} has the invisible character U+{ord(character):04X} "
-                f"({unicodedata.name(character).lower()}), as in text that was copied from a web page: "
-                "type the line again with ordinary spaces"
-            )
+            raise ConfigError(f"not YAML: {_describe_invisible(found['character'], self.line)}")
         super().fetch_plain()
+
+    def scan_plain(self) -> Any:
+        """Return the token of a value without quotes."""
+        token = super().scan_plain()
+        token.value = token.value.strip(f" {_SPECIAL_SPACES}")
+        return token
 
     def construct_scalar(self, node: Any) -> Any:
         """Return a scalar as text; an escaped half of a surrogate pair raises ValueError."""
@@ -184,7 +188,28 @@ def _describe_syntax_error(error: yaml.MarkedYAMLError) -> str:
             "check indentation and brackets, and put a text in single quotes if it has `: ` or a backslash, "
             "or starts with a sign such as `*`"
         )
-    return f"{one_line(', '.join(filter(None, (error.context, error.problem))))} in {cited}: {remedy}"
+    problem = one_line(", ".join(filter(None, (error.context, error.problem))))
+    return f"{problem} in {cited}: {remedy}{_mention_invisible(error.problem_mark)}"
+
+
+def _mention_invisible(mark: yaml.Mark | None) -> str:
+    """Name an invisible character in the line of an error, or in the previous line, which may cause it."""
+    if mark is None:
+        return ""
+    lines = str(mark.buffer or "").removeprefix("\ufeff").splitlines()
+    for line in (mark.line, mark.line - 1):
+        if 0 <= line < len(lines) and (found := re.search(_INVISIBLE, lines[line])):
+            return f". A likely cause: {_describe_invisible(found[0], line)}"
+    return ""
+
+
+def _describe_invisible(character: str, line: int) -> str:
+    """Return the problem and its remedy; `line` counts from 0."""
+    return (
+        f"line {line + 1} has the invisible character U+{ord(character):04X} "
+        f"({unicodedata.name(character).lower()}), as in text that was copied from a web page: "
+        "type the line again with ordinary spaces, or put the text in quotes if it needs that character"
+    )
 
 
 def _read_line(mark: yaml.Mark) -> str:

@@ -54,6 +54,10 @@ def test_recursive_alias_is_refused(tmp_path: Path) -> None:
         ("hidden:\n  -\u202fa\n", 2, "202F"),
         ("a: 1\n\u200bb: 2\n", 2, "200B"),
         ("a: 1\nb\u00a0: 2\n", 2, "00A0"),
+        ("a: 1\n \u00a0b: 2\n", 2, "00A0"),
+        ('a: "x"\u00a0\n', 1, "00A0"),
+        ("a: |\u00a0\n  x\n", 1, "00A0"),
+        ("points:\n  my test:\u00a02\n  b: 1\n", 2, "00A0"),
     ],
 )
 def test_an_invisible_character_in_the_syntax_is_named_with_its_line(text, line, point):
@@ -64,3 +68,8 @@ def test_an_invisible_character_in_the_syntax_is_named_with_its_line(text, line,
 @pytest.mark.parametrize("form", ["a: {}", "a: '{}'", "a: |-\n  {}", "\ufeffa: {}"])
 def test_a_special_space_inside_a_text_is_kept(form):
     assert read_yaml(form.format("Note:\u00a0un\u00a0!")) == {"a": "Note:\u00a0un\u00a0!"}
+
+
+def test_a_special_space_around_a_value_is_dropped_unless_it_has_quotes():
+    text = "a: 10\u00a0\nb: \u00a0 true\nc: [x\u200b]\nd: 'x\u00a0'\n"
+    assert read_yaml(text) == {"a": 10, "b": True, "c": ["x"], "d": "x\u00a0"}
