@@ -89,7 +89,7 @@ _RULES = (
         _NAME,
         "missing_import",
         "No class `{name}` is known here. If you mean Java's, add `import {package}.{name};` at the top of "
-        "the file.",
+        "the file. If you mean your own, check its spelling, or add its file.",
         r"symbol: +(?:class|variable) (?P<name>\w+)",
         _UNQUALIFIED,
         needs_package=True,

@@ -59,6 +59,7 @@ FURTHER = {
         main("Function<Long, Long> f;"), "missing_import", "java.util.function.Function"
     ),
     "the more common of two classes": Case(main("List<Long> all;"), "missing_import", "java.util.List"),
+    "an own class with a name of the JDK": Case(main("Book book;"), "missing_import", "add its file"),
     "a class that is not public": Case(main("Sink sink;"), "unknown_class", "`Sink`"),
     "class as a qualifier": Case(main("Arrays.sort(args);"), "missing_import", "java.util.Arrays"),
     "layout of NetBeans' form editor": Case(
