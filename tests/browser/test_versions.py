@@ -56,6 +56,24 @@ def test_another_tab_neither_loses_the_text_nor_ends_the_program(page: Playgroun
     assert page.code() == WAITS
 
 
+def test_each_file_of_an_earlier_visit_is_kept_and_a_deletion_can_be_undone(page: Playground):
+    page.load({"Main.java": "class Main { }", "a.txt": "first", "b.txt": "second"})
+    page.paste("class Main { int edited; }")
+    page.chord(Keys.CONTROL, "s")
+    page.reload()
+    page.click("a.txt")
+    page.click("Delete file")
+    page.chord(Keys.CONTROL, "s")
+    page.click("Undo")
+    assert page.code() == "first"
+    page.click("b.txt")
+    page.paste("replaced by a later edit")
+    page.chord(Keys.CONTROL, "s")
+    page.click("Versions")
+    page.click("Restore b.txt")
+    assert page.code() == "second"
+
+
 def test_a_file_that_a_program_has_overwritten_can_be_restored_after_the_next_run(page: Playground):
     body = 'java.nio.file.Files.writeString(java.nio.file.Path.of("scores.csv"), "oops");'
     source = f"class Main {{ public static void main(String[] a) throws Exception {{ {body} }} }}"

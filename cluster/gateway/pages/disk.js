@@ -74,7 +74,8 @@ export function convertData(added, present) {
     return { files: added, converted };
   const files = added.map((file) => {
     // Excel starts UTF-8 with a byte order mark, which a Scanner would take for a part of the first value.
-    if (TEXT_DATA.test(file.name) && file.text.startsWith("\ufeff")) return { ...file, text: file.text.slice(1) };
+    if (TEXT_DATA.test(file.name) && file.text.startsWith("\ufeff"))
+      return { ...file, text: file.text.slice(1) };
     const decoded = file.base64 && TEXT_DATA.test(file.name) && decodeText(bytesOf(file));
     if (!decoded || decoded.text.includes("\0")) return file;
     if (decoded.converted) converted.push(file.name);

@@ -96,7 +96,9 @@ function showOpened(opened) {
   const java = jdk ?? (release && !tooOld && Number(project.java) < release ? "" : project.java);
   const warnings = listWarnings(opened);
   if (tooOld) warnings.push(`The project is for Java ${release}, which this server lacks.`);
-  const merged = fresh ? null : parseProject({ ...project, files: [...kept, ...files], active: files[0].name });
+  const merged = fresh
+    ? null
+    : parseProject({ ...project, files: [...kept, ...files], active: files[0].name });
   const displaced = merged ? keepVersions(merged, project.files) : [];
   const text = [
     `Opened ${count(files.length, "file")}${jdk ? ` for Java ${jdk}` : ""}.`,

@@ -154,7 +154,9 @@ export class Playground {
     if (!this.#versions) return;
     const other = this.#versions.findConflict()?.other;
     const displaced = other ? [other, this.project] : [this.project];
-    const rest = this.#versions.replaced(this.project).filter((each) => contentOf(each) !== contentOf(version));
+    const rest = this.#versions
+      .replaced(this.project)
+      .filter((each) => contentOf(each) !== contentOf(version));
     this.#versions.setReplaced([...rest, ...displaced.filter((project) => this.hasWork(project))]);
     this.show(structuredClone(version));
   }

@@ -28,6 +28,9 @@ export class ProjectList extends EventTarget {
   #refused = new Map();
   /** The key of the entry that this tab has stored last. */
   #ownKey = "";
+  /** The text with which this tab's edits of an entry began, as far as it is no version yet.
+   * @type {{id: string, project: Project} | undefined} */
+  #inherited;
   /** @type {Promise<unknown>} */
   #writing = Promise.resolve();
   /** @type {BroadcastChannel | undefined} */
@@ -79,7 +82,10 @@ export class ProjectList extends EventTarget {
     const { current } = this;
     const isEdited = current && !this.isUnchanged(project, current);
     // The editor can undo this tab's edits. The text that they began with may be the work of another tab.
-    if (isEdited && current.key !== this.#ownKey) keepEarlierState(project, current.project);
+    if (isEdited && current.key !== this.#ownKey)
+      this.#inherited = { id: current.id, project: current.project };
+    if (isEdited && this.#inherited?.id === current.id)
+      this.#inherited.project = keepEarlierState(project, this.#inherited.project);
     if (!current || this.#refused.has(current.key) || isEdited)
       this.#store(project, false, current?.name ?? "");
     const { id, key } = /** @type {ProjectEntry} */ (this.current);

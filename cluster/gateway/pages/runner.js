@@ -477,7 +477,9 @@ export class Runner extends EventTarget {
       this.#setStatus("Waiting for input", "waiting");
       this.#expand(true);
       this.#showInput(true);
-      this.#console.input.placeholder = matchMedia("(max-width: 600px)").matches ? "type here" : "type here, then press Enter";
+      this.#console.input.placeholder = matchMedia("(max-width: 600px)").matches
+        ? "type here"
+        : "type here, then press Enter";
       this.#console.draw();
       this.#announce(this.#console.tail, "Waiting for input.");
       if (this.#mayTakeFocus() && !this.#windows?.inUse) this.#console.input.focus();

@@ -77,7 +77,9 @@ export class SavedProjects {
   /** Store the projects, and return whether the last one is stored. While they do not fit, the largest is left out.
    * @param {Project[]} projects */
   setReplaced(projects) {
-    const kept = structuredClone(projects.slice(-REPLACED_MAX).map((project) => ({ time: Date.now(), ...project })));
+    const kept = structuredClone(
+      projects.slice(-REPLACED_MAX).map((project) => ({ time: Date.now(), ...project })),
+    );
     const texts = kept.map((project) => JSON.stringify(project));
     const last = texts.at(-1) ?? "";
     this.#unsaved = null;

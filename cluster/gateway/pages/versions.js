@@ -16,8 +16,13 @@ const measure = (files) => files.reduce((sum, file) => sum + (file.base64 ?? fil
  * @type {(project: Project, earlier: ProjectFile[]) => FileVersion[]} */
 export function keepVersions(project, earlier) {
   const lost = earlier.filter((file) => !file.access && !project.files.some((each) => isSame(each, file)));
-  const added = lost.map((file) => ({ ...file, time: Date.now() }));
-  const older = (project.deleted ?? []).filter((version) => !added.some((each) => isSame(each, version)));
+  const versions = project.deleted ?? [];
+  // A version that is kept again stays the same object, which an Undo button may refer to.
+  /** @type {FileVersion[]} */
+  const added = lost.map((file) =>
+    Object.assign(versions.find((each) => isSame(each, file)) ?? { ...file }, { time: Date.now() }),
+  );
+  const older = versions.filter((version) => !added.includes(version));
   const isFull = () =>
     older.length + added.length > VERSIONS_MAX || measure(older) + measure(added) > CHARACTERS_MAX;
   while (older.length && isFull()) older.shift();
@@ -26,12 +31,15 @@ export function keepVersions(project, earlier) {
 }
 
 /** Keep what a project has lost since an earlier state. Its prepared input and its arguments become files.
- * @type {(project: Project, earlier: Project) => void} */
+ * Return the rest of that state, which a later edit may still replace.
+ * @type {(project: Project, earlier: Project) => Project} */
 export function keepEarlierState(project, earlier) {
   const fields = /** @type {const} */ (["stdin", "args"]);
   const changed = fields.filter((field) => earlier[field] && earlier[field] !== project[field]);
   const texts = changed.map((field) => ({ name: `${field}.txt`, text: earlier[field] }));
-  keepVersions(project, [...texts, ...earlier.files]);
+  const kept = keepVersions(project, [...texts, ...earlier.files]);
+  const files = earlier.files.filter((file) => !kept.some((each) => isSame(each, file)));
+  return { ...earlier, ...Object.fromEntries(changed.map((field) => [field, ""])), files };
 }
 
 /** Return a menu's label for a version. Those that earlier releases stored have no time.

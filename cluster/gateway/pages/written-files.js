@@ -38,6 +38,8 @@ export function addWrittenFiles(playground, written, mark) {
     mark(false);
   };
   const names = written.map(({ name }) => name);
-  const replacement = replaced.length ? ` This replaced the earlier ${listNames(replaced)}, which stays under Versions.` : "";
+  const replacement = replaced.length
+    ? ` This replaced the earlier ${listNames(replaced)}, which stays under Versions.`
+    : "";
   playground.announce(`Added ${listNames(names)} to the project.${replacement}`, { action: ["Undo", undo] });
 }
