@@ -53,6 +53,10 @@ def _run(java: JavaDriver, program: Program) -> tuple[Run, ...]:
             "List<Integer> jobs = new LinkedList<>(List.of(1)); while (!jobs.isEmpty()) jobs.get(0);",
             "`jobs` does not change.",
         ),
+        (
+            'List<Integer> all = List.of(7); int i = 0; while (i < all.size()) "x".equals(all.get(i));',
+            "`i` stays 0.",
+        ),
     ],
 )
 def test_a_proof_names_the_line_and_the_values(java: JavaDriver, body: str, explanation: str) -> None:
@@ -88,6 +92,16 @@ def test_checks_change_neither_the_cache_nor_the_limit_that_is_named(java: JavaD
 def test_a_program_without_the_option_has_no_checks(java: JavaDriver) -> None:
     program = _program(_main("while (true) { }"), options=Options())
     (run,) = _run(java, replace(program, limits=Limits(cpu_s=0.2, wall_s=30.0)))
+    assert run.detail == "cpu"
+
+
+def test_a_loop_that_compares_exceptions_is_not_proved(java: JavaDriver) -> None:
+    """With plain `java` this loop ends, once the JIT compiler reuses one exception."""
+    body = """int zero = 0; while (true) { Exception a = null, b = null;
+        try { zero /= zero; } catch (Exception e) { a = e; }
+        try { zero /= zero; } catch (Exception e) { b = e; }
+        if (a == b) break; }"""
+    (run,) = _run(java, replace(_program(_main(body)), limits=Limits(cpu_s=0.2, wall_s=30.0)))
     assert run.detail == "cpu"
 
 
@@ -130,6 +144,34 @@ def test_the_same_generated_loops_are_proved_if_they_make_no_progress(java: Java
 
 
 ENDING = {
+    "a full heap that runs the action of a stream": (
+        """StringBuilder all = new StringBuilder(); String part = "x".repeat(9000);
+        try (var one = List.of(1).stream().onClose(() -> System.exit(0))) {
+            while (part != null) all.append(part); }""",
+        "",
+    ),
+    "a format that accepts only null": (
+        """String[] queue = new String[1500]; queue[1499] = "x";
+        while (args != null) { System.out.printf("%d", queue[0]);
+            for (int i = 0; i < 1499; i++) queue[i] = queue[i + 1]; }""",
+        "",
+    ),
+    "generic values of another class than their type says": (
+        """List<Integer> list = new ArrayList<>(); ((List) list).add(new Fuse());
+        Box<Integer> box = new Box<>(); ((Box) box).value = new Fuse(); String text;
+        try { while (args != null) System.out.print(list.get(0)); } catch (IllegalStateException e) { }
+        try { while (args != null) System.out.print(box.value); } catch (IllegalStateException e) { }
+        try { while (args != null) text = "" + (box.get()); } catch (IllegalStateException e) { }""",
+        """static class Box<T> { T value; T get() { return value; } }
+        static class Fuse { int calls; public String toString() {
+            if (++calls % 3000 == 0) throw new IllegalStateException(); return ""; } }""",
+    ),
+    "a string that is the key of a weak map": (
+        """Map<String, Integer> map = new WeakHashMap<>(); String key = new String("k"); map.put(key, 1);
+        int n = 0; while (n < 300 * key.length()) { if (n >= 0) n++; }
+        key = null; while (!map.isEmpty()) System.gc();""",
+        "",
+    ),
     "a call of the method with the loop": (
         "count(3000);",
         "static void count(int n) { int step = 1; while (n > 0) { if (step == 0) count(0); n -= step; } }",
@@ -258,6 +300,23 @@ def test_a_later_test_gets_the_static_fields_that_a_time_limit_would_leave(java:
         @Test void b() { assertEquals(0, Halves.calls); }"""
     outcome = _test(java, members, fields="static int calls;")
     assert _list_proofs(outcome) == {"a": "proof", "b": "passed"}
+
+
+def test_a_later_test_gets_the_streams_that_a_time_limit_would_leave(java: JavaDriver) -> None:
+    members = """@Test void a() { InputStream in = System.in;
+            System.setIn(new ByteArrayInputStream(new byte[1])); Halves.count(3); System.setIn(in); }
+        @Test void b() throws IOException { assertEquals(-1, System.in.read()); }"""
+    assert _list_proofs(_test(java, members)) == {"a": "proof", "b": "passed"}
+
+
+@pytest.mark.lengthy
+def test_a_later_test_gets_the_parameters_that_a_time_limit_would_leave(java: JavaDriver) -> None:
+    members = """@Parameterized.Parameter public int[] shared;
+        @Parameterized.Parameters public static Object[][] list() { return new Object[][] {{new int[1]}}; }
+        @Test public void a() { shared[0] = 1; Halves.count(3); }
+        @Test public void b() { assertEquals(0, shared[0]); }"""
+    head = f"{JUNIT4} import org.junit.runners.*; @org.junit.runner.RunWith(Parameterized.class)"
+    assert _list_proofs(_test(java, members, imports=head)) == {"a": "proof", "b": "passed"}
 
 
 def test_a_test_that_expects_its_own_timeout_keeps_its_points(java: JavaDriver) -> None:

@@ -26,9 +26,13 @@ import java.util.regex.Pattern;
  * capable of anything, so a new API of the JDK makes no proof wrong.
  */
 final class LoopFacts extends TreeScanner {
-    /** APIs that run the program's code in the JVM's own threads, change its methods, or start it in another JVM. */
+    /**
+     * APIs that run the program's code in the JVM's own threads, change its methods, start it in another JVM, or notice that
+     * a check keeps a string alive.
+     */
     private static final Pattern EXCLUDES_CHECKS = Pattern.compile("""
             java\\.lang\\.(?:(?:foreign|instrument|invoke|management|ref)\\..*|Process.*|reflect\\.Proxy|SecurityManager)
+            | java\\.util\\.WeakHashMap
             | java\\.awt\\..* | .*ClassLoader | (?:com\\.sun|javax\\.(?:imageio|management|tools)|jdk|sun)\\..*
             | (?:javassist|mockit|net\\.bytebuddy|org\\.(?:easymock|jacoco|mockito|powermock))\\..*
             """, Pattern.COMMENTS);
@@ -53,10 +57,10 @@ final class LoopFacts extends TreeScanner {
     private static final Pattern STARTS_THREADS =
             Pattern.compile("java\\.util\\.concurrent\\.\\w*(?:Execut|Thread(?!Local))\\w*");
 
-    /** APIs whose state outlasts a test: files, and one object of a test class for all its tests. */
+    /** APIs whose state outlasts a test: files, and one object or one set of arguments for all tests of a class. */
     private static final Pattern KEEPS_STATE = Pattern.compile("""
             java\\.io\\.(?:\\w*File(?!NotFound)\\w*|PrintWriter) | java\\.nio\\.file\\..* | java\\.util\\.Formatter
-            | org\\.junit\\.jupiter\\.api\\.TestInstance
+            | org\\.junit\\.(?:jupiter\\.api\\.TestInstance | jupiter\\.params\\.ParameterizedClass | runners\\.Parameterized.*)
             """, Pattern.COMMENTS);
 
     /** The types through which a Scanner can reach other code. */
@@ -172,6 +176,8 @@ final class LoopFacts extends TreeScanner {
         startsThreads |= symbol.isConstructor() && name.equals("java.lang.Thread");
         // This method wraps an error in an exception, which any code may catch.
         handlesErrors |= name.equals("java.lang.reflect.Method") && symbol.name.contentEquals("invoke");
+        // Like a `finally` block, this method's action runs after an error.
+        handlesErrors |= name.startsWith("java.util.stream.") && symbol.name.contentEquals("onClose");
         excludesChecks |= name.equals("java.lang.Runtime") && symbol.name.contentEquals("exec");
     }
 

@@ -181,7 +181,7 @@ final class LoopFinder extends TreeScanner {
             return state.usesIdentity && !variable.type.isPrimitive() ? LoopWatch.IDENTITY : LoopWatch.VALUE;
         }
         if (state.collections.contains(variable)) {
-            return LoopWatch.COLLECTION;
+            return state.collectionsOfValues.contains(variable) ? LoopWatch.COLLECTION_OF_VALUES : LoopWatch.COLLECTION;
         }
         return state.streams.contains(variable) ? LoopWatch.STREAM : LoopWatch.CONSTANT;
     }

@@ -83,13 +83,22 @@ final class LoopRewriter extends TreeTranslator {
 
     private void prepare(LoopFinder.Loop loop) {
         VarSymbol rounds = declareLocal("rounds-" + declarations.size(), symbols.intType);
-        make.at(TreeInfo.getStartPos(method.body.stats.head));
+        make.at(findFirstCode());
         declarations.add(make.VarDef(rounds, make.Literal(SlotNames.MARK)));
         make.at(loop.tree().pos);
         checks.put(loop.tree(), createCheck(loop, rounds));
         passed.addAll(loop.values());
         restarts.merge(loop.entry(), List.of(rounds), List::appendList);
         loop.opaque().forEach(statement -> restarts.merge(statement, List.of(rounds), List::appendList));
+    }
+
+    /** Returns the position of the method's first instruction, whose line the trace of a stack overflow may show. */
+    private int findFirstCode() {
+        List<JCStatement> rest = method.body.stats;
+        while (rest.head instanceof JCTree.JCVariableDecl variable && variable.init == null) {
+            rest = rest.tail;
+        }
+        return TreeInfo.getStartPos(rest.head);
     }
 
     @Override

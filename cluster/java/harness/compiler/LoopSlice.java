@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javacluster.internal.LoopState.Sink;
+import javax.lang.model.element.ElementKind;
 
 /**
  * Records the data flow of one loop in a {@link LoopState}. {@code docs/internals/endless-loops.md} has the reasoning.
@@ -298,6 +299,26 @@ final class LoopSlice {
     private void flowValue(JCExpression tree, Object target) {
         require(isValue(tree.type));
         flow(tree, target);
+        requireTrueType(TreeInfo.skipParens(tree));
+    }
+
+    /**
+     * javac omits the cast of a generic value that is passed as an object, as in {@code println(numbers.get(0))}. Through a
+     * raw type, such a value can be any object. The check can inspect the elements of a collection, but nothing else.
+     */
+    private void requireTrueType(JCExpression tree) {
+        if (tree instanceof JCTree.JCAssign assignment) {
+            requireTrueType(TreeInfo.skipParens(assignment.rhs));
+        } else if (tree instanceof JCTree.JCMethodInvocation invocation) {
+            Symbol method = TreeInfo.symbol(invocation.meth).baseSymbol();
+            if (method.type.getReturnType().hasTag(TypeTag.TYPEVAR)) {
+                require(LoopCalls.find(method) == LoopCalls.Effect.READS_COLLECTION);
+                state.collectionsOfValues.add(findNameable(((JCTree.JCFieldAccess) invocation.meth).selected));
+            }
+        } else {
+            VarSymbol variable = findVariable(tree);
+            require(variable == null || !variable.type.hasTag(TypeTag.TYPEVAR));
+        }
     }
 
     // Places
@@ -323,6 +344,8 @@ final class LoopSlice {
             return null;
         }
         if (isLocal(variable)) {
+            // The JIT compilers decide whether two exceptions of the JVM are the same object.
+            require(variable.getKind() != ElementKind.EXCEPTION_PARAMETER);
             // A called method has its own variables, even if it is the method with the loop.
             return calls.isEmpty() && !inner.contains(variable) ? variable : new Fresh(variable);
         }
@@ -466,9 +489,13 @@ final class LoopSlice {
         VarSymbol stream = isByName ? findVariable(receiver) : null;
         require(stream != null && !isLocal(stream) && stream.owner.flatName().contentEquals("java.lang.System"));
         state.streams.add(stream);
-        boolean mayThrow = method.name.contentEquals("printf")
+        boolean isFormatted = method.name.contentEquals("printf");
+        boolean checksNumbers = isFormatted
                 && !(arguments.get(0).type.constValue() instanceof String format && !CHECKED_CONVERSION.matcher(format).find());
-        arguments.forEach(argument -> flowValue(argument, mayThrow ? Sink.COURSE : Sink.NOWHERE));
+        for (JCExpression argument : arguments) {
+            boolean mayThrow = checksNumbers || isFormatted && isString(argument.type);  // `%d` accepts a string that is null
+            flowValue(argument, mayThrow ? Sink.COURSE : Sink.NOWHERE);
+        }
     }
 
     /** Reads a method of the program as a part of the calling statement. Its arguments and its result are deciding. */

@@ -37,6 +37,9 @@ final class LoopState {
     /** Variables with a collection, whose class must be one that calls no code of the program. */
     final Set<VarSymbol> collections = new LinkedHashSet<>();
 
+    /** Those of {@link #collections} whose elements reach the JDK without a cast. They must hold only strings and boxes. */
+    final Set<VarSymbol> collectionsOfValues = new HashSet<>();
+
     /** The fields {@code System.out} and {@code System.err}, whose streams must call no code of the program either. */
     final Set<VarSymbol> streams = new LinkedHashSet<>();
 

@@ -4,6 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.ref.WeakReference;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import javacluster.loops.LoopWatch;
 
@@ -108,11 +110,25 @@ final class LoopPeriod {
         for (int index = 0; index < saved.length; index++) {
             Object value = values[index];
             boolean isPlain = switch (getRole(index)) {
-                case LoopWatch.COLLECTION -> value == null || PLAIN_COLLECTIONS.contains(value.getClass().getName());
+                case LoopWatch.COLLECTION -> value == null || isPlainCollection(value);
+                case LoopWatch.COLLECTION_OF_VALUES -> value == null || isPlainCollection(value) && holdsValues(value);
                 case LoopWatch.STREAM -> value == out || value == err || isCapture(value);
                 default -> true;
             };
             if (!isPlain) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isPlainCollection(Object value) {
+        return PLAIN_COLLECTIONS.contains(value.getClass().getName());
+    }
+
+    private static boolean holdsValues(Object collection) {
+        for (Object element : collection instanceof Map<?, ?> map ? map.values() : (Collection<?>) collection) {
+            if (element != null && !(element instanceof String) && !isBox(element)) {
                 return false;
             }
         }

@@ -28,6 +28,7 @@ public final class LoopWatch {
     public static final char VALUE = 'v';
     public static final char IDENTITY = 'i';
     public static final char COLLECTION = 'c';
+    public static final char COLLECTION_OF_VALUES = 'e';
     public static final char STREAM = 's';
     public static final char CONSTANT = 'k';
 

@@ -1,5 +1,6 @@
 package javacluster.internal;
 
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -41,12 +42,16 @@ public final class Loops {
 
     private final Map<String, LoopPeriod> periods = new HashMap<>();
     private final LoopThreads threads = new LoopThreads();
+    private final InputStream in = System.in;
     private final PrintStream out = System.out;
     private final PrintStream err = System.err;
     private final Setting setting;
     private int part = NO_TEST;
     private int waits;
     private String proof;
+
+    /** Whether {@link #proof} replaces a time limit that would have ended the JVM. */
+    private boolean isProofOfMain;
 
     private Loops(Setting setting) {
         this.setting = setting;
@@ -139,6 +144,7 @@ public final class Loops {
     private void stop(Stop stop, String text) {
         if (stop == Stop.FAIL_TEST) {
             proof = proof == null ? text : proof;
+            isProofOfMain |= threads.isMain();
             switchOn();  // the test's teardown may loop too
             throw new Stopped();
         }
@@ -160,6 +166,10 @@ public final class Loops {
 
     private synchronized String enter(int next) {
         String ended = proof;
+        if (isProofOfMain && (System.in != in || System.out != out || System.err != err)) {
+            stop(Stop.END_RUN, ended);  // the test has not restored a stream, which later tests would notice
+        }
+        isProofOfMain = false;
         if (ended != null) {
             threads.awaitTimers();
         }
