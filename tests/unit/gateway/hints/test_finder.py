@@ -65,3 +65,10 @@ def test_bare_statements_are_not_said_to_need_a_newer_java():
     (hint,) = find_hints(JobResult(Verdict.COMPILE_ERROR, "", compilation), with_jdks("25"))
     assert hint.code == "bare_statements"
     assert "java.statements" in hint.remedy
+
+
+@pytest.mark.parametrize("key", ["is.preview", "preview.feature.disabled", "preview.feature.disabled.plural"])
+def test_a_preview_gets_the_option_that_allows_it(key):
+    error = Diagnostic("A.java", 3, 1, "error", f"compiler.err.{key}", "in other words")
+    (hint,) = find_hints(JobResult(Verdict.COMPILE_ERROR, "", Compilation((error,), java="25.0.1")), None)
+    assert (hint.code, hint.line, "java.preview" in hint.remedy) == ("preview_feature", 3, True)

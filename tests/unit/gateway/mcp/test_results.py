@@ -125,8 +125,10 @@ def check(answer: msgspec.Struct) -> None:
             "not started: A.java, line 2: Add static.",
         ),
         (not_compiled("in other words", code="doesnt.exist"), "`java_environment` lists the libraries"),
-        (not_compiled("in other words", code="preview.feature.disabled.plural"), "Pass `preview`: true"),
-        (not_compiled("in other words", code="is.preview"), "Pass `preview`: true"),
+        (
+            msgspec.structs.replace(not_compiled("off"), hints=(Hint("preview_feature", "A preview."),)),
+            "Pass `preview`: true",
+        ),
         (not_compiled("illegal character: '`'"), "without the lines that have ```"),
         (not_compiled("illegal character: '\\'"), "without a backslash before them"),
         (

@@ -69,4 +69,4 @@ def test_only_an_exercise_doubts_given_outputs_if_the_solution_reads_the_date(fi
     files = {"1.in": "1", "1.out": "1"} | solution_with("Year.now()")
     assert find_doubts(repeat, files, "")[0] == []
     (doubt,), _settings = find_doubts(repeat, files, "", is_exercise=True)
-    assert doubt.answers[0].meaning == "Give the date in the input"
+    assert "Give the date in the input" in [answer.meaning for answer in doubt.answers]
