@@ -260,7 +260,7 @@ def test_start_page_does_not_open_in_a_frame(browser, url, sites):
 
 
 def test_edits_survive_a_reload_and_leave_the_other_files_unchanged(browser, url, tmp_path, downloads):
-    files = read_template("calls") | {"logo.png": b"\x89PNG\xff", ".github/notes.txt": b"\xef\xbb\xbfa\r\n"}
+    files = read_template("calls") | {"logo.png": b"\x89PNG\xff", ".github/notes.yml": b"\xef\xbb\xbfa\r\n"}
     files["assignment.yml"] = files["assignment.yml"].replace(b"title: Count the vowels\n", b"")
     (tmp_path / "words.zip").write_bytes(zip_bytes(files))
     page = AuthorPage.start(browser, url)
@@ -343,7 +343,9 @@ def test_work_outlasts_a_lost_response_another_tab_and_its_exercise(browser, url
     page.click("Close")
     exercise = teacher.find(name).id
     with page.follow():
-        other = AuthorPage.start(browser, url)
+        browser.get(f"{url}teach")  # `start` would clear the storage, which signs the first tab out
+        other = AuthorPage(browser)
+        other.get("#start")
         other.script("history.replaceState({scope: '', edit: arguments[0]}, '')", exercise)
         browser.refresh()
         other.type("#exercise-title", f"Theirs {name}")

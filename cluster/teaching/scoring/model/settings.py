@@ -464,7 +464,7 @@ class Settings(Section, frozen=True):
             if not points:
                 yield f"{written(('manual', name))}: give this part more than 0 points"
         if self.out_of is not UNSET and self.out_of < (total := sum(self.manual.values())):
-            yield f"$.out_of: it includes the marked parts' {total:g} points: raise it, or lower those"
+            yield f"$.out_of: it includes the {total:g} points of marked parts: raise it, or lower those"
 
     def _check_cases(self) -> Iterator[str]:
         """Yield the contradictions among the keys of input/output tests."""

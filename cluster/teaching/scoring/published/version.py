@@ -13,10 +13,9 @@ from cluster.source.declarations import read_declarations
 from cluster.teaching.api.exercises import TEXT_MAX
 from cluster.teaching.api.gradebook import Task
 from cluster.teaching.migrations.exercise_versions import upgrade_rubric
-from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Environment, Role, SourceFile
+from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role, SourceFile
 from cluster.teaching.scoring.model.paths import matches_pattern
-from cluster.teaching.scoring.model.settings import Settings
-from cluster.teaching.scoring.plain_run.restrictions import Kind
+from cluster.teaching.scoring.plain_run.questions import list_allowed_files
 from cluster.teaching.scoring.points.java_names import collect_words
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.source_roles import find_reachable
@@ -105,7 +104,8 @@ def create_version(rubric: Rubric, points_max: float, statement: str, shown: Seq
     public = tuple(_select_public(rubric, shown))
     if (size := sum(len(each.content) for each in public)) > PUBLIC_BYTES_MAX:
         raise ConfigError(f"students would see {size} bytes of files: at most {PUBLIC_BYTES_MAX} are allowed")
-    spare = tuple(file for file in assignment.spare_data if _is_allowed(file, assignment.settings))
+    allowed = list_allowed_files(assignment.settings)
+    spare = tuple(file for file in assignment.spare_data if file.project_path in allowed)
     graded = {file.project_path for file in (*assignment.data, *spare)}
     stripped = attrs.evolve(
         assignment.with_settings(language=""),
@@ -160,12 +160,6 @@ def decode_version(data: bytes) -> Version:
         return attrs.evolve(version, rubric=upgrade_rubric(version.rubric))
     except (AttributeError, TypeError, ValueError) as error:  # a field has the wrong type
         raise ConfigError(f"it is damaged ({type(error).__name__})") from error
-
-
-def _is_allowed(file: DataFile, settings: Settings) -> bool:
-    """Whether the teacher lets some student open a file that grading otherwise leaves out."""
-    answers = tuple(f"may {kind} {file.project_path}" for kind in (Kind.READ, Kind.WRITE))
-    return any(each.endswith(answers) for each in settings.confirmed)
 
 
 def _omit_runners(assignment: Assignment, given: Sequence[SourceFile]) -> Sequence[SourceFile]:
