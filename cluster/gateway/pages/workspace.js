@@ -256,7 +256,7 @@ export class Workspace extends EventTarget {
     const others = this.project.files.filter((other) => other !== file);
     const name = await ask(this.element, {
       title: "Rename file",
-      text: "Its class is renamed too. Other files stay as they are.",
+      text: "Its class is renamed too.",
       label: "Name",
       value: file.name,
       confirm: "Rename",
