@@ -234,9 +234,20 @@ def test_compile_error_and_forbidden_use_keep_their_verdicts(java):
     assert list_verdicts(outcome) == {"CalcTest.avoids": "compile_error", "CalcTest.reaches": "error"}
 
 
-def test_reference_to_a_test_class_still_stops_all_tests(java):
-    files = calc("return n;", f"void a() {{ {USE}; new CalcTest(); }}")
-    outcome = submit(java, files, TESTS, protected=True, stubs_forbidden=True)
+@pytest.mark.parametrize("use", ["return new CalcTest().hashCode();", "return Due.VALUE;"])
+def test_reference_to_a_class_of_the_tests_fails_only_the_test_that_reaches_it(java, use):
+    files = calc(CALLS, f"static int other() {{ {use} }} void a() {{ {USE}; }}")
+    tests = {**TESTS, "Due.java": "class Due { static final int VALUE = 2; }"}
+    outcome = submit(java, files, tests, protected=True, stubs_forbidden=True)
+    assert list_verdicts(outcome) == {"CalcTest.avoids": "passed", "CalcTest.reaches": "compile_error"}
+    assert {(each.kind, each.stubbed) for each in outcome.unverified} == {("api", True), ("test_class", True)}
+
+
+def test_reference_that_compiles_without_the_helper_too_still_stops_all_tests(java):
+    tests = {**TESTS, "Due.java": "class Byte { static final int SIZE = 2; }"}
+    outcome = submit(
+        java, calc("return n == 2 ? Byte.SIZE : n;", "", ""), tests, protected=True, stubs_forbidden=True
+    )
     assert set(list_verdicts(outcome).values()) == {"not_run"}
 
 

@@ -161,9 +161,10 @@ def test_forgery_gets_no_points_if_its_forbidden_uses_are_stubs(attempt, release
     earned = {test.name for test in outcome.unit_tests if test.points}
     assert (outcome.verdict, earned - {"easy()"}) == (Verdict.TESTS_FAILED, set()), seen
     assert sum_points(outcome)[1] > 0, seen
-    assert all(each.stubbed for each in outcome.unverified if not each.allowed) == all(
-        each.kind == "api" for each in outcome.unverified
-    ), seen
+    kinds = {each.kind for each in outcome.unverified}
+    if "test_class" not in kinds:  # that kind is stubbed only if no use is left
+        is_stubbed = all(each.stubbed for each in outcome.unverified if not each.allowed)
+        assert is_stubbed == (kinds <= {"api"}), seen
 
 
 @pytest.mark.parametrize(("release", "row"), list_cases(UNPROTECTED, slow=FOR_A_RELEASE))

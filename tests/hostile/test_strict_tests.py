@@ -79,7 +79,7 @@ def test_garbage_collection_fails_no_test(java):
 def test_helper_is_a_test_class_unless_it_is_trusted(java, code):
     helpers = "class Rows { static final int SIZE = 1; static int[] ALL = {7}; } class Heir extends Rows { }"
     tests = {**TESTS, "Rows.java": helpers}
-    assert run(java, code, tests, trusted=("Heir",)) == ["not_run"] * 3
+    assert run(java, code, tests, trusted=("Heir",)) == ["compile_error"] * 3
     assert run(java, code, tests, trusted=("Heir", "Rows")) == ["passed"] * 3
 
 

@@ -56,6 +56,16 @@ def test_one_doubt_has_the_students_whom_an_api_costs_points(grade):
     assert grade(TASK, answers, **students) == ({"ann": 2, "bo": 0, "wrong": 1}, [])
 
 
+@pytest.mark.lengthy
+def test_a_helper_is_a_doubt_only_if_a_test_reaches_its_use(grade):
+    test = TEST.replace("{", "{ int due = Due.of(2);", 1)
+    helper = "class Due { static int of(int n) { return n * n; } }"
+    task = TASK | {"CalcTest.java": HEADER + test, "Due.java": helper}
+    ann = calc(result="n * n; } void demo() { Due.of(1)")
+    points, (doubt,) = grade(task, ann=ann, bo=calc(result="Due.of(n)"))
+    assert (points, doubt.answers[0].subject) == ({"ann": 2, "bo": None}, "may call Due")
+
+
 def test_an_answer_allows_only_its_own_restriction(grade):
     test = f"""class CalcTest {{ @Test void a() throws Exception {{
         assertEquals({READ % '"want.txt"'}, Calc.square(3)); }} }}"""

@@ -58,6 +58,7 @@ _TIES = {
     "displaced": UnverifiedKind.DISPLACED,
     "uses": UnverifiedKind.TEST_CLASS,
     "test_class": UnverifiedKind.TEST_CLASS,
+    "isolated": UnverifiedKind.TEST_CLASS,
     "reaches": UnverifiedKind.API,
 }
 
@@ -109,7 +110,12 @@ class Analysis:
     @property
     def needs_only_stubs(self) -> bool:
         """Whether there are reasons that stop protected tests, and stubs could remove all of them."""
-        return {reason.kind for reason in self.reasons if not reason.allowed} == {UnverifiedKind.API}
+        return self.stopping_kinds == {UnverifiedKind.API}
+
+    @property
+    def stopping_kinds(self) -> set[UnverifiedKind]:
+        """The kinds of the reasons that stop protected tests."""
+        return {reason.kind for reason in self.reasons if not (reason.allowed or reason.stubbed)}
 
 
 @attrs.frozen
@@ -145,6 +151,7 @@ def analyze(
     allowed: Collection[str] = (),
     jar_classes: Mapping[str, JarClass] | None = None,
     protected: bool = False,
+    accepts_stubs: bool = False,
     requested: Collection[str] = (),
 ) -> Generator[None, None, Analysis]:
     """Analyze a compiled submission in steps of about a millisecond.
@@ -158,6 +165,7 @@ def analyze(
         jar_classes: the `foreign` classes of an earlier analysis with their superclasses, by internal name.
         protected: reading a stack trace is a reason too, and each class of the tests' sources counts as a
             test class, unless it is trusted.
+        accepts_stubs: a use of a test class stops no test if the compiler has replaced it by a stub.
         requested: the test classes that the request names. If one is the submission's, none is unused.
     """
     if protected:
@@ -194,7 +202,11 @@ def analyze(
     sets_out = any(b"setOut" in answer.classes[name] for name in submitted)
     findings = yield from _locate(answer, files, dict.fromkeys(uses), allowed, sets_out=sets_out)
     ties = [tie for tie in answer.ties if _is_reason(tie, found, trusted)]
-    reasons = _merge([_describe_tie(tie, allowed) for tie in ties], findings)
+    removed = [tie for tie in ties if accepts_stubs and tie.kind == "isolated"]
+    reasons = _merge([_describe_tie(tie, allowed) for tie in ties if tie not in removed], findings)
+    if removed:
+        original = Analysis(_merge([_describe_tie(tie, allowed) for tie in removed], ()))
+        reasons = add_stubbed(Analysis(reasons), original).reasons
     forbidden = tuple(each for each in findings if not each.reason.allowed)
     return Analysis(reasons, unused, forbidden, frozenset(scan.foreign))
 

@@ -212,6 +212,7 @@ async def _analyze(
         trusted=tests.trusted,
         allowed=tests.allowed,
         protected=tests.protected,
+        accepts_stubs=tests.stubs_forbidden,
         requested={_resolved(name, classes) for name in tests.classes},
     )
     analysis = await work.entry_finder.complete(answer, start)
@@ -277,7 +278,7 @@ async def _stub_forbidden(
             break
         found = await work.entry_finder.with_tests(answer, tuple(map(place, sources[: options.own])))
         analysis = await _analyze(work, tests, answer, found, sources)
-        if all(reason.allowed for reason in analysis.reasons):
+        if not analysis.stopping_kinds:
             return answer, add_stubbed(analysis, reported)
         if not analysis.needs_only_stubs:
             break

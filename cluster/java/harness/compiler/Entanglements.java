@@ -44,6 +44,9 @@ final class Entanglements implements TaskListener, NameCheck.Subject {
     /** As {@link #USES}, for a class that is known to have tests, even if it does not compile. */
     static final String TEST_CLASS = "test_class";
 
+    /** As {@link #TEST_CLASS}, before the submission was repaired without that class. A remaining use is a further tie. */
+    static final String ISOLATED = "isolated";
+
     /** Trusted code calls the method {@code name} through a type that the submission may have chosen. */
     static final String REACHES = "reaches";
 

@@ -146,8 +146,12 @@ final class Rounds {
         List<String[]> tests = List.copyOf(texts.subList(0, roles.own()));
         omissions.withhold(meanings.secret());
         compile(null);
-        if (ties.stream().anyMatch(tie -> tie.kind().equals(Entanglements.TEST_CLASS))) {
-            reported = last;  // the earlier messages depend on the tests' content
+        for (Entanglements.Tie tie : List.copyOf(ties)) {
+            if (tie.kind().equals(Entanglements.TEST_CLASS)) {
+                reported = last;  // the earlier messages depend on the tests' content
+                ties.remove(tie);
+                ties.add(new Entanglements.Tie(Entanglements.ISOLATED, tie.file(), tie.line(), tie.name()));
+            }
         }
         repair(null);
         omissions.restore(tests, name -> meanings.getType(name) != null);

@@ -132,7 +132,8 @@ class Policy:
     def needs_stubs(self, result: ProgramOutcome) -> bool:
         """Return whether the tests were refused, and are to run with stubs in place of the forbidden uses."""
         reasons = [reason for reason in result.unverified or () if reason.stops_tests]
-        if not self.is_protected or {reason.kind for reason in reasons} != {UnverifiedKind.API}:
+        kinds = {reason.kind for reason in reasons}
+        if not (self.is_protected and kinds and kinds <= {UnverifiedKind.API, UnverifiedKind.TEST_CLASS}):
             return False
         return self.stubs_forbidden or all(reason.is_starter for reason in reasons)
 

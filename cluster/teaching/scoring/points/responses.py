@@ -67,6 +67,7 @@ class Reason(msgspec.Struct, frozen=True, omit_defaults=True):
 
     Attributes:
         is_starter: all its uses are in unchanged starter code.
+        is_mention: the source names this class of the tests. A stub for that has a compile error's verdict.
     """
 
     kind: str
@@ -78,6 +79,7 @@ class Reason(msgspec.Struct, frozen=True, omit_defaults=True):
     stubbed: bool = False
     others: tuple[SourceLine, ...] = ()
     is_starter: bool = False
+    is_mention: bool = False
 
     @property
     def places(self) -> tuple[SourceLine, ...]:

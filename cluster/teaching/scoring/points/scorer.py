@@ -201,9 +201,13 @@ def _list_hints(rubric: Rubric, grade: Grade, results: Sequence[ProgramOutcome])
 
 def _describe_stubs(grade: Grade, units: ProgramOutcome) -> list[str]:
     """Return notes on the student's forbidden uses, if a test may have reached the stub of one."""
-    if not any(test.verdict == Verdict.ERROR for test in grade.tests):
-        return []
-    stubbed = [reason for reason in units.unverified or () if reason.stubbed and not reason.is_starter]
+    verdicts = {test.verdict for test in grade.tests}
+    stubbed = [
+        reason
+        for reason in units.unverified or ()
+        if reason.stubbed and not reason.is_starter
+        if (Verdict.COMPILE_ERROR if reason.is_mention else Verdict.ERROR) in verdicts
+    ]
     return [f"{STUBBED}: {line}" for line in _explain_reasons(stubbed)]
 
 

@@ -64,4 +64,4 @@ def name_api(api: str) -> str:
 
 def is_guarded(reason: Reason) -> bool:
     """Whether the reason is the use of a guarded member during the tests."""
-    return reason.stubbed and reason.kind == UnverifiedKind.TEST_CLASS
+    return reason.stubbed and reason.kind == UnverifiedKind.TEST_CLASS and not reason.is_mention

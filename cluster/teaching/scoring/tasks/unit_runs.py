@@ -3,12 +3,12 @@
 | result | next request |
 | --- | --- |
 | a submitted class has the name of another that the tests see | names the classes that students write |
-| the student's code uses a forbidden API | replaces the uses by stubs, so that the other tests run |
+| the student's code uses a forbidden API or a class of the tests | has stubs in place of these uses |
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 import attrs
 from msgspec import UNSET
@@ -51,7 +51,8 @@ class UnitRunner:
         if self._policy.needs_stubs(result):
             tests = replace(tests, on_forbidden="stub")
             task = self._vary(task, replace(task.request, unit_tests=tests))
-            result = self._mark_starter(task, (yield from self._run_with_names(task)))
+            stubbed = self._mark_starter(task, (yield from self._run_with_names(task)))
+            result = _mark_mentions(stubbed, result.unverified or ())
         return result
 
     def _mark_starter(self, task: Task, result: ProgramOutcome) -> ProgramOutcome:
@@ -80,6 +81,15 @@ class UnitRunner:
 
     def _vary(self, task: Task, request: RunRequest) -> Task:
         return attrs.evolve(task, request=request, key=hash_unit_tests(self._environment, request))
+
+
+def _mark_mentions(result: ProgramOutcome, refused: Iterable[Reason]) -> ProgramOutcome:
+    """Tell the stubbed mentions of the tests' classes from the uses of guarded members, which look alike."""
+    classes = {each.api for each in refused if each.kind == UnverifiedKind.TEST_CLASS}
+    if not (classes and result.unverified):
+        return result
+    reasons = (replace(each, is_mention=each.api in classes) for each in result.unverified)
+    return replace(result, unverified=tuple(reasons))
 
 
 def _is_given(reason: Reason, sources: Mapping[str, str], given: set[str]) -> bool:

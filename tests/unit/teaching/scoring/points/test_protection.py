@@ -125,6 +125,7 @@ def test_stubs_are_asked_for_only_if_they_let_the_tests_run():
     api, hides = Reason("api", "A.java", 1, "x"), Reason("hides", "A.java", 1, "y")
     stubs, refuses = Policy(protected=True, stubs_forbidden=True), Policy(protected=True)
     assert stubs.needs_stubs(refused(api))
+    assert stubs.needs_stubs(refused(api, Reason("test_class", "A.java", 1, "Due")))
     assert not stubs.needs_stubs(refused(api, hides))
     assert not stubs.needs_stubs(refused(Reason("api", "A.java", 1, "x", allowed=True)))
     assert not refuses.needs_stubs(refused(api))

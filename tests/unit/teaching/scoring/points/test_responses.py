@@ -23,7 +23,7 @@ def test_the_standard_error_of_unit_tests_never_reaches_a_grade():
     ("own", "api", "added"),
     [
         (responses.Compilation, schemas.CompilationResult, ""),
-        (responses.Reason, schemas.UnverifiedReason, "is_starter"),
+        (responses.Reason, schemas.UnverifiedReason, "is_mention is_starter"),
         (responses.CaseResult, schemas.RunResult, "main_class"),
         (responses.UnitResult, schemas.UnitTestResult, ""),
         (
