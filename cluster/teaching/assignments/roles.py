@@ -203,6 +203,7 @@ def _decide_without_solution(assignment: Assignment, solution: _Solution) -> dic
     supplied = [*complete, *assignment.select(Role.PROVIDED)]
     # A test that names no class of the students must be there for one of the complete classes.
     tested = collect_words(each.text for each in tests if tasks.isdisjoint(find_words(each.text)))
+    under_test = set(find_reachable(supplied, tested))
     words = collect_words(each.text for each in (*tests, *drivers))
     relied_on = {*drivers, *find_reachable(supplied, words)} - _select_confirmed(assignment)
 
@@ -217,7 +218,7 @@ def _decide_without_solution(assignment: Assignment, solution: _Solution) -> dic
             rows[source] = Role.PROVIDED, FileReason.NOT_IN_SOLUTION
         elif is_support and may_have_answers(assignment, source.types):
             rows[source] = Role.PROVIDED, FileReason.HAS_TEST_VALUES
-        elif is_support and (source in drivers or (is_plain and missing)):
+        elif is_support and (source not in under_test or source in drivers or (is_plain and missing)):
             rows[source] = Role.PROVIDED, FileReason.SUPPORTS_TESTS
         else:
             rows[source] = Role.STUDENT, FileReason.STARTER_CODE

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from posixpath import basename, dirname
+from collections import deque
+from collections.abc import Iterable, Iterator, Sequence, Set
+from posixpath import basename, dirname, splitext
 
 import attrs
 
@@ -16,7 +17,7 @@ from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, DataFile, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, confirm
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
+from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.points.protection import create_policy
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.points.rubric import Rubric
@@ -26,6 +27,9 @@ from cluster.teaching.scoring.tasks.data_names import DataNames
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather
 from cluster.wire.file_uses import UNLISTED, FileUseKind, UsedFile
+
+_TRIALS_MAX = 63
+"""Runs without some of the listed files. They settle 32 files; of more, the untried ones are kept."""
 
 
 @attrs.frozen
@@ -50,11 +54,7 @@ def assign_data(assignment: Assignment, environment: Environment) -> Rounds[tupl
         return decide_data(assignment, None), None
     assignment = assignment.with_warnings(*_doubt_missed(assignment, trace))
     use = _summarize(assignment, trace)
-    strict = decide_data(assignment, attrs.evolve(use, seen=frozenset()))
-    lenient = decide_data(assignment, use) if use.seen - use.opened else strict
-    # A solution that lists a folder may or may not depend on the files that it does not open.
-    is_enough = strict.data == lenient.data or (yield from _passes_cases(strict, environment))
-    assignment = strict if is_enough else lenient
+    assignment = decide_data(assignment, (yield from _drop_unneeded(assignment, environment, use)))
     # Workers lock a folder that the tests list, unless it is among the folders that programs write into.
     written = {dirname(use.path) for use in trace.units if use.kind == FileUseKind.WRITTEN}
     folders = {
@@ -129,11 +129,30 @@ def _trace(
     return None if any(UNLISTED in part for part in parts) else Trace(*parts)
 
 
-def _passes_cases(assignment: Assignment, environment: Environment) -> Rounds[bool]:
-    requests = ModuleRequests(assignment, environment)
-    solution = contents_of(assignment.solution, modules=requests.module_words)
-    results = yield from requests.run(requests.build_tasks(solution).cases)
-    return all(run.verdict in PASSED for result in results for run in result.runs)
+def _drop_unneeded(assignment: Assignment, environment: Environment, use: DataUse) -> Rounds[DataUse]:
+    """Return the use without the files that the solution sees in a listing, but does not depend on."""
+
+    def list_verdicts(seen: Set[DataFile]) -> Rounds[list[Verdict]]:
+        requests = ModuleRequests(decide_data(assignment, attrs.evolve(use, seen=seen)), environment)
+        solution = contents_of(assignment.solution, modules=requests.module_words)
+        results = yield from requests.run(requests.build_tasks(solution).cases)
+        return [run.verdict for result in results for run in result.runs]
+
+    if not (unopened := use.seen - use.opened - use.by_tests):
+        return use
+    expected = yield from list_verdicts(use.seen)
+    seen = use.seen
+    # Programs usually select files by their extension, so this order keeps the needed ones together.
+    groups = deque([sorted(unopened, key=lambda file: (splitext(file.path)[1], file.project_path))])
+    for _trial in range(_TRIALS_MAX):
+        if not groups:
+            break
+        group = groups.popleft()
+        if (yield from list_verdicts(seen - set(group))) == expected:
+            seen -= set(group)
+        elif half := len(group) // 2:
+            groups += (group[:half], group[half:])
+    return attrs.evolve(use, seen=seen)
 
 
 def _list_uses(result: ProgramOutcome) -> Sequence[UsedFile]:

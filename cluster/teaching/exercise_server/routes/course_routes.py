@@ -43,7 +43,7 @@ from cluster.teaching.exercise_server.service.credentials import CourseCredentia
 from cluster.teaching.exercise_server.service.documents import read_course, read_course_exercises
 from cluster.teaching.exercise_server.service.enrolment import identify_students, refuse_known
 from cluster.teaching.exercise_server.service.outdated import Outdated
-from cluster.teaching.exercise_server.service.plain_runs import list_in_doubt
+from cluster.teaching.exercise_server.service.plain_runs import read_findings
 from cluster.teaching.exercise_server.service.preview import open_change
 from cluster.teaching.exercise_server.service.problems import Conflict, NotFound, QuotaFull, refuse_archived
 from cluster.teaching.exercise_server.service.teachers import CourseScope, TeacherCall, Transaction
@@ -163,9 +163,11 @@ def _tabulate(scope: CourseScope, added: Container[str] = ()) -> Rendering:
     selections = [Selection(exercise.id, course.key) for exercise in offered]
     columns = standings.list_scores(execute, selections)
     by_exercise = {exercise.id: column for exercise, column in zip(offered, columns, strict=True)}
-    for doubted in list_in_doubt(execute, selections):
-        column = by_exercise[doubted.exercise]
-        column[doubted.external] = column[doubted.external]._replace(score=None, is_withheld=True)
+    for student, doubts, _pending, is_unsettled in read_findings(execute, selections).values():
+        if doubts or is_unsettled:
+            column = by_exercise[student.exercise]
+            row = column[student.external]
+            column[student.external] = row._replace(score=None, is_withheld=row.is_withheld or bool(doubts))
     members = courses.list_members(execute, course)
     described = read_course(scope.engine, course)
     drafted = drafts.list_unsubmitted_ids(execute, selections)

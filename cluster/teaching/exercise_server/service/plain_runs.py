@@ -13,7 +13,7 @@ import attrs
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from cluster.api.doubts import Doubt
+from cluster.api.doubts import Doubt, Evidence
 from cluster.gateway.store.engine import Execute
 from cluster.teaching.exercise_server.service.standings import Standing, read_own_standings
 from cluster.teaching.exercise_server.store import attempts, exercises, plain_runs
@@ -27,11 +27,13 @@ class Finding(NamedTuple):
     Attributes:
         doubts: those that could change the grade, each cause once, with the evidence of the latest attempt.
         pending: the attempts whose plain run is not done yet.
+        is_unsettled: one of these runs may still put the grade in doubt.
     """
 
     student: StudentRecord
     doubts: tuple[Doubt, ...]
     pending: int
+    is_unsettled: bool
 
 
 def read_findings(execute: Execute, selections: Iterable[Selection]) -> dict[int, Finding]:
@@ -47,23 +49,23 @@ def read_findings(execute: Execute, selections: Iterable[Selection]) -> dict[int
     for (student, number), (_student, results) in zip(
         doubtful, attempts.read_results(execute, doubtful), strict=True
     ):
-        decisive = (each for each in results.doubts if _may_change_grade(standings[student], number, each))
+        standing = standings[student]
+        decisive = (each for each in results.doubts if _may_change_grade(standing, number, each.evidence))
         doubts[student].update((each.cause, each) for each in decisive)
-    return {
-        each.id: Finding(each, tuple(doubts[each.id].values()), [*found[each.id].values()].count(False))
-        for each in students
-    }
 
+    def describe(student: StudentRecord) -> Finding:
+        pending = [number for number, is_done in found[student.id].items() if not is_done]
+        is_unsettled = any(_may_change_grade(standings[student.id], number) for number in pending)
+        return Finding(student, tuple(doubts[student.id].values()), len(pending), is_unsettled)
 
-def list_in_doubt(execute: Execute, selections: Iterable[Selection]) -> list[StudentRecord]:
-    """Return the students whose grade a plain run has put in doubt."""
-    return [each.student for each in read_findings(execute, selections).values() if each.doubts]
+    return {each.id: describe(each) for each in students}
 
 
 def count_in_doubt(execute: Execute, selection: Selection) -> int:
     """Return the number of students whose grade waits for the teacher, because of any kind of doubt."""
     withheld = exercises.count_students(execute, selection, attempts.IS_WITHHELD)
-    if not (students := tuple(each.id for each in list_in_doubt(execute, [selection]))):
+    findings = read_findings(execute, [selection])
+    if not (students := tuple(at for at, finding in findings.items() if finding.doubts)):
         return withheld
     both = exercises.count_students(
         execute, Selection(selection.exercise, students=students), attempts.IS_WITHHELD
@@ -71,14 +73,14 @@ def count_in_doubt(execute: Execute, selection: Selection) -> int:
     return withheld + len(students) - both
 
 
-def _may_change_grade(standing: Standing, number: int, doubt: Doubt) -> bool:
+def _may_change_grade(standing: Standing, number: int, evidence: Iterable[Evidence] = ()) -> bool:
     """Whether the grade would differ if an attempt had the other points. Unknown points may be all."""
     attempt = next(each for each in standing.attempts if each.number == number)
     if standing.student.adjustments.points is not None or is_corrected(
         attempt, standing.attempts, standing.rules
     ):
         return False
-    measured = next((each for each in doubt.evidence if each.other_points is not None), None)
+    measured = next((each for each in evidence if each.other_points is not None), None)
     maximum = (measured and measured.points_max) or attempt.points_max or 1.0
     points = measured.other_points if measured else maximum
     raised = replace(attempt, status="graded", points=points, points_max=maximum, doubt=UNSET)

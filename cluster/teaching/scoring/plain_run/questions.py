@@ -7,7 +7,7 @@ answer for one student takes precedence over an answer for all.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 import attrs
 from msgspec import UNSET
@@ -86,11 +86,9 @@ def read_decisions(submission: Submission, settings: Settings) -> Decisions:
     """Return the answers that apply to a submission."""
     for_all: dict[Restriction, bool] = {}
     personal: dict[Restriction, bool] = {}
-    for found in {each["answer"]: each for each in map(_ANSWER.search, settings.confirmed) if each}.values():
-        kind = Kind(found["kind"])
-        parts = found["subject"].split(_SEPARATOR) if kind in _FILES else []
+    for found in _parse_answers(settings):
         is_personal = is_answered_for(submission, found["answer"], settings)
-        for restriction in (Restriction(kind, each) for each in (found["subject"], *parts)):
+        for restriction in _list_restrictions(found):
             # Of two contradicting answers, the refusal counts.
             if found["answer"] in settings.confirmed:
                 for_all[restriction] = for_all.get(restriction, True) and not found["refusal"]
@@ -103,6 +101,22 @@ def read_decisions(submission: Submission, settings: Settings) -> Decisions:
         revoked=frozenset(each for each in personal if not personal[each]),
         refuses_violations=settings.on_forbidden is not UNSET,
     )
+
+
+def list_allowed_files(settings: Settings) -> set[str]:
+    """Return the paths of the files that the teacher lets at least one student read or change."""
+    permissions = (found for found in _parse_answers(settings) if not found["refusal"])
+    return {path for found in permissions for kind, path in _list_restrictions(found) if kind in _FILES}
+
+
+def _parse_answers(settings: Settings) -> Iterable[re.Match[str]]:
+    return {each["answer"]: each for each in map(_ANSWER.search, settings.confirmed) if each}.values()
+
+
+def _list_restrictions(answer: re.Match[str]) -> list[Restriction]:
+    kind = Kind(answer["kind"])
+    parts = answer["subject"].split(_SEPARATOR) if kind in _FILES else []
+    return [Restriction(kind, each) for each in (answer["subject"], *parts)]
 
 
 def join_files(differences: Sequence[Difference]) -> list[Difference]:

@@ -19,7 +19,7 @@ from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.file_reasons import FileReason
 from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Kind, Restriction, Touch
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
-from cluster.teaching.scoring.points.java_names import collect_types, strip_nested
+from cluster.teaching.scoring.points.java_names import collect_types, strip_nested, strip_package
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason
 from cluster.teaching.scoring.points.rubric import Rubric
 from cluster.teaching.scoring.points.violations import is_guarded, name_api
@@ -56,13 +56,13 @@ class TouchFinder:
 
         Args:
             sources: all of the submission's.
-            ignored: the names of its files that the requests have replaced or left out.
+            ignored: as in `SubmissionTasks`.
             public: those of the `results` that have no hidden test.
         """
         touches = [
             *(touch for job in public for touch in self._read_result(job, sources, is_public=True)),
             *(touch for job in results for touch in self._read_result(job, sources, is_public=False)),
-            *(self._describe_ignored(name, sources.get(name, "")) for name in ignored),
+            *map(self._describe_ignored, ignored),
             *self._list_absent_classes(sources, results),
         ]
         return _merge([*touches, *self._files])
@@ -83,9 +83,8 @@ class TouchFinder:
         names = list_unit_helpers(assignment) if assignment.cases else ()
         return list_classes(source.text for source in assignment.sources if source.name in names)
 
-    def _describe_ignored(self, name: str, text: str) -> Touch:
-        inferred = list_classes(source.text for source in self._assignment.locked if source.inferred)
-        may_help = not inferred.isdisjoint(list_classes([text]))
+    def _describe_ignored(self, name: str) -> Touch:
+        may_help = any(source.inferred and source.name == name for source in self._assignment.locked)
         return Touch(Restriction(Kind.OWN, name), (CitedLine(name),), is_visible=True, may_help=may_help)
 
     def _read_result(
@@ -97,6 +96,8 @@ class TouchFinder:
         for reason in job.unverified or ():
             if not reason.allowed:
                 is_reached = reason.stops_tests or is_guarded(reason) or reason.api in failures
+                if reason.is_mention:  # its stub has javac's message about an unknown name
+                    is_reached |= any(strip_package(reason.api) in test.message for test in job.unit_tests)
                 lines = tuple(self._cite(reason, sources))
                 yield Touch(
                     _classify(reason), lines, is_visible=is_public and is_reached, message=reason.message

@@ -67,6 +67,7 @@ class _OwnFiles:
 
     Attributes:
         replaced: names of the changed files for which the assignment's version counts.
+        withheld: names of the sources that the teacher would have to allow for all of those to count.
         needed_tests: names of the sources that are ignored as tests, although other sources use them.
         moved: names of the locked sources for which its copy in another package counts.
         clashing: names of the data files that are a folder elsewhere, or the reverse.
@@ -76,6 +77,7 @@ class _OwnFiles:
     sources: dict[str, str] = attrs.Factory(dict)
     data: dict[str, bytes] = attrs.Factory(dict)
     replaced: list[str] = attrs.Factory(list)
+    withheld: list[str] = attrs.Factory(list)
     needed_tests: Sequence[str] = ()
     moved: set[str] = attrs.Factory(set)
     clashing: Collection[str] = ()
@@ -96,7 +98,9 @@ class Requests:
             name: each for each in assignment.select(Role.FALLBACK) for name in list_classes([each.text])
         }
         self._provided = {source.name: source.text for source in assignment.select(Role.PROVIDED)}
-        self._locked_fingerprints = _fingerprint_classes(assignment.locked)
+        self._locked = {
+            name: each for each in assignment.locked for name in read_declarations(each.text).names()
+        }
         self._fallback_fingerprints = _fingerprint_classes(assignment.select(Role.FALLBACK))
         self._unit_tests = {**supply_gradescope_classes(assignment), **assignment.tests}
         helpers = select_helpers(assignment)
@@ -147,7 +151,7 @@ class Requests:
         """Return the tasks that grade a submission.
 
         Args:
-            own: names of its files that count, even if the assignment locks them or they look like tests.
+            own: names of the assignment's files that it may replace, and of its own that look like tests.
 
         Raises:
             JobError: it has no source of its own, or too many files.
@@ -185,9 +189,8 @@ class Requests:
                 notes.append(f"{abbreviate([*stubs])} is missing, and the {owner}'s class does not count")
         if jars := [path for path in contents.jars if self._is_students_jar(basename(path))]:
             notes.append(f"{abbreviate(jars)} ignored: only the assignment's jars are on the class path")
-        return SubmissionTasks(
-            unit_tests, visible_tests, cases, tuple(notes), (*own.replaced, *own.needed_tests)
-        )
+        ignored = tuple(dict.fromkeys((*own.withheld, *own.needed_tests)))
+        return SubmissionTasks(unit_tests, visible_tests, cases, tuple(notes), ignored)
 
     def run(self, tasks: Sequence[Task]) -> Rounds[list[ProgramOutcome]]:
         """Run the tasks of a submission, and return the result that counts for each."""
@@ -209,6 +212,7 @@ class Requests:
                 own.data[name] = content
             elif content != self.fixed_data[name]:
                 own.replaced.append(name)
+                own.withheld.append(name)
         own.clashing = find_clashing(own.data, self._assignment.data_paths)
         own.data = omit_files(own.data, own.clashing)
         return own
@@ -217,19 +221,16 @@ class Requests:
         """Leave out tests, and copies of the classes that the assignment locks."""
         own = _OwnFiles()
         own_tests = {}
-        locked = self._locked_fingerprints.keys()
         for name, text in sources.items():
-            if name in preferred and name not in self._unit_tests:
+            # A permission names the teacher's file. By its own name, a source could bring along any class.
+            originals = self._list_originals(text)
+            needed = sorted({each.name for each in originals} or {name})
+            if name not in self._unit_tests and all(each in preferred for each in needed):
                 own.sources[name] = text
-            elif copied_classes := read_declarations(text).names() & locked:
-                originals = {self._locked_fingerprints[copied] for copied in copied_classes}
-                if originals != {fingerprint(text)}:
+            elif originals:
+                if {fingerprint(each.text) for each in originals} != {fingerprint(text)}:
                     own.replaced.append(name)
-            elif not all(
-                may_replace(self._fallback[each], text)
-                for each in self._fallback.keys() & list_classes([text])
-            ):
-                own.replaced.append(name)
+                    own.withheld += needed
             elif len(self._assignment.source_root + name) > FILE_NAME_CHARACTERS_MAX:
                 own.notes.append(f"{name[:_SHOWN_MAX]}... ignored: shorten the name of its package or class")
             elif not self._is_students_test(name, text):
@@ -239,14 +240,21 @@ class Requests:
         for name, original in find_moved(self._movable, own.sources).items():
             is_copy = fingerprint(sources[name]) == fingerprint(original.text)
             # For unit tests, the worker moves a copy back, and gives the tests the original.
-            if name in preferred or (is_copy and not self._assignment.tests):
+            if original.name in preferred or (is_copy and not self._assignment.tests):
                 own.moved.add(original.name)
             elif not is_copy:
                 own.replaced.append(name)
+                own.withheld.append(original.name)
         if own_tests:
             identifiers = set[str]().union(*map(find_identifiers, own.sources.values()))
             own.needed_tests = find_used(own_tests, identifiers)
         return own
+
+    def _list_originals(self, text: str) -> list[SourceFile]:
+        """Return the assignment's sources that count in place of a submission's source."""
+        locked = [self._locked[name] for name in self._locked.keys() & read_declarations(text).names()]
+        fallback = (self._fallback[name] for name in self._fallback.keys() & list_classes([text]))
+        return [*locked, *(each for each in fallback if not may_replace(each, text))]
 
     def _describe_own_files(self, own: _OwnFiles, runners: Collection[str]) -> Iterator[str]:
         yield from own.notes
@@ -262,7 +270,7 @@ class Requests:
     def _describe_no_program(self, sources: Mapping[str, str], replaced: Iterable[str]) -> str:
         message = f"there are only tests and provided classes: {abbreviate([*sources])}"
         replaced_classes = list_classes(sources[name] for name in replaced)
-        if locked := sorted(replaced_classes & self._locked_fingerprints.keys()):
+        if locked := sorted(replaced_classes & self._locked.keys()):
             return f"{message}. The assignment has {abbreviate(locked)}: remove or rename yours"
         return message
 
@@ -314,7 +322,7 @@ class Requests:
         supplied |= stand_ins | {
             each.name: each.text for each in self._select_fallback({**sources, **stand_ins})
         }
-        if overridden := list_classes(sources.values()) & self._locked_fingerprints.keys():
+        if overridden := list_classes(sources.values()) & self._locked.keys():
             locked = self._assignment.locked
             supplied = omit_files(
                 supplied, {each.name for each in locked if overridden & list_classes([each.text])}

@@ -91,7 +91,7 @@ class SubmissionTasks:
         visible_tests: the same without the hidden tests. Empty if none is hidden.
         cases: the input/output tests.
         notes: remarks on the submitted files that do not count.
-        ignored: the names of those among them that could change a result.
+        ignored: the names of the files that could change a result; for a replaced one, that of the original.
     """
 
     unit_tests: Sequence[Task]

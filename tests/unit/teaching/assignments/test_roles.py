@@ -42,10 +42,10 @@ def list_classes(sources):
     [
         (PROJECT | SOLUTION, "Coin Money Rows", "Calc"),
         (PROJECT | COPIES | SOLUTION, "Coin Money Rows", "Calc Util"),
-        (PROJECT | COPIES, "Rows", "Calc Coin Money Util"),
-        (PROJECT, "Rows", "Calc Coin Money Util"),
-        (PROJECT | {f"{MAIN}Rows.java": "class Rows { /* TODO */ }"}, "", "Calc Coin Money Rows Util"),
-        (PROJECT | {f"{MAIN}Op.java": "@interface Op { }"}, "Rows", "Calc Coin Money Op Util"),
+        (PROJECT | COPIES, "Coin Money Rows", "Calc Util"),
+        (PROJECT, "Coin Money Rows", "Calc Util"),
+        (PROJECT | {f"{MAIN}Rows.java": "class Rows { /* TODO */ }"}, "Coin Money", "Calc Rows Util"),
+        (PROJECT | {f"{MAIN}Op.java": "@interface Op { }"}, "Coin Money Rows", "Calc Op Util"),
         (
             PROJECT | SOLUTION | {f"{MAIN}Op.java": "interface Op { int N = 7; }"},
             "Coin Money Op Rows",
@@ -58,7 +58,7 @@ def list_classes(sources):
             "Calc Coin Money Util",
         ),
         (PLAIN | SOLUTION, "Coin Money Op Rows Util", "Calc"),
-        (PLAIN, "Op Rows", "Calc Coin Money Util"),
+        (PLAIN, "Coin Money Op Rows", "Calc Util"),
         (FROM_SCRATCH, "Coin Money Op Rows", "Util"),
         (
             FROM_SCRATCH | {"CalcTest.java": CALC_TEST.replace("CalcTest", "Week")},

@@ -123,6 +123,7 @@ def test_unopened_files_of_a_listed_folder_are_kept_only_if_the_solution_depends
         return ProgramOutcome("ok", runs=(CaseResult(verdict),), file_uses=uses)
 
     files = {"1.in": "", "1.out": "1", "maps/a.txt": "x", "maps/b.txt": "x"}
+    files |= {"maps/answers.txt": "x", "maps/notes.txt": "x"}
     files["solution/Map.java"] = 'class Map { File[] all = new File("maps").listFiles(); }'
     assert sorted(list_roles(settle(tmp_path, files, run))) == kept
 

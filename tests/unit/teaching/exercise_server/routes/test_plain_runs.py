@@ -94,6 +94,19 @@ def test_students_and_the_platform_see_the_same_whatever_the_plain_run_finds(wor
     assert [each[-2:] for each in term["export"][1:]] == [[None, None], [1, 1]]
 
 
+@pytest.mark.parametrize(("earlier", "cells"), [("v2=1", ["not graded", None]), ("v2=4", [4, 4])])
+def test_course_has_no_points_that_a_pending_plain_run_may_put_in_doubt(world, earlier, cells):
+    world.ask("PATCH", "", {"counts": "best"})
+    ann = world.admit("ann")
+    world.solve(ann, earlier)
+    world.hand_in(ann, "v2=2 touched plain=2")
+    work_until_graded(world, ann)
+    path = f"/v1/courses/{find_row(world, 'ann')['course']}?export=1"
+    assert sorted(world.ask("GET", path)["export"][1][-2:], key=lambda cell: cell is None) == cells
+    world.work()
+    assert "unfinished" not in world.ask("GET", path)["students"][0]
+
+
 def test_another_gateway_finishes_the_plain_run_of_one_that_has_died(world):
     world.hand_in(world.first, "v2=1 touched plain=4")
     work_until_graded(world, world.first)

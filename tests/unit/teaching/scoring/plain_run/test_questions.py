@@ -4,7 +4,12 @@ import pytest
 
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Student, Submission
-from cluster.teaching.scoring.plain_run.questions import doubt_difference, join_files, read_decisions
+from cluster.teaching.scoring.plain_run.questions import (
+    doubt_difference,
+    join_files,
+    list_allowed_files,
+    read_decisions,
+)
 from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
 
 FILE = Restriction(Kind.READ, "data/a b.txt")
@@ -22,6 +27,12 @@ def test_each_answer_can_be_given_for_one_student(kind):
     ann, bo, cy = (decide(name, *answers) for name in ("ann", "bo", "cy"))
     assert [restriction in each.allowed for each in (ann, bo, cy)] == [True, False, False]
     assert [each.refuses(restriction) for each in (ann, bo, cy)] == [False, True, False]
+
+
+def test_each_file_of_an_answer_is_allowed_for_an_exercise_to_store():
+    answers = ("may read a.txt, b.txt", "ann: may write c.txt", "may not read d.txt", "may replace e.txt")
+    allowed = list_allowed_files(Settings(confirmed=answers))
+    assert [name for name in "abcde" if f"{name}.txt" in allowed] == ["a", "b", "c"]
 
 
 def test_an_answer_for_one_student_precedes_that_for_all():

@@ -39,6 +39,20 @@ def build(assignment, sources):
     return task.request.files, task.request.unit_tests.files, notes
 
 
+@pytest.mark.parametrize("name", ["shop/Money.java", "shop/Other.java"])
+def test_permission_to_replace_one_locked_class_replaces_no_other(tmp_path, name):
+    made(tmp_path, **{"src/test/java/shop/Due.java": "package shop; class Due { }"})
+    requests = Requests(read(tmp_path, "provided_files: [Money.java, Due.java]"), ENVIRONMENT)
+
+    def try_version(text):
+        contents = Contents({**SUBMISSION, "shop/Money.java": MONEY, name: text}, {}, ())
+        tasks = requests.build_tasks(contents, ["shop/Money.java"])
+        return name in tasks.unit_tests[0].request.files, "shop/Due.java" in tasks.ignored
+
+    assert try_version("package shop; class Money { int own; }") == (True, False)
+    assert try_version("package shop; class Money { int own; } class Due { int forged; }") == (False, True)
+
+
 def test_without_protection_a_students_version_replaces_a_fallback_class(tmp_path):
     own, supplied, notes = build(read(tmp_path, OWN_MONEY), SUBMISSION)
     assert (own, "shop/Money.java" in supplied, notes) == (SUBMISSION, False, ())
@@ -68,7 +82,7 @@ def test_provided_resource_is_locked_and_replaces_the_students_version(tmp_path)
 
 @pytest.mark.parametrize(
     ("body", "preferred", "has_original", "ignored"),
-    [("", (), False, ()), ("int own;", (), True, ("p/Main.java",)), ("int own;", ["p/Main.java"], False, ())],
+    [("", (), False, ()), ("int own;", (), True, ("Main.java",)), ("int own;", ["Main.java"], False, ())],
 )
 def test_driver_that_a_student_has_moved_to_another_package_is_started(
     tmp_path, body, preferred, has_original, ignored
