@@ -179,14 +179,14 @@ PROBLEMS = {
     ),
     "forbidden API": Problem(
         "protected",
-        "the solution passes more tests",
+        "Grading does not allow that",
         {"KilnTest.java": HEATS},
         method('return (int) String.class.getMethod("length").invoke("ab");'),
         "solved",
     ),
     "tests that read their class files": Problem(
         "unprotected",
-        "if it runs without protection",
+        "something that protection prevents",
         {"KilnTest.java": unit('assertNotNull(getClass().getResource("KilnTest.class")); Kiln.heat();')},
         method("return 2;"),
         "solved",

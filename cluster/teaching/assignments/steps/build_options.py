@@ -100,9 +100,13 @@ def choose_unit_options(assignment: Assignment, build: BuildSettings, runtimes: 
     if timeouts.longest_s > (allowed_s := min(highest.cpu_s, highest.wall_s)):
         cause = f"a test allows {number(timeouts.longest_s)} s, and the cluster at most {number(allowed_s)} s"
         shortfalls.append((Verdict.TIME_LIMIT, cause))
+    limits = plan_limits(build, timeouts.longest_s, runtimes, configured=configured)
+    # JUnit itself has no such limit, and a right class may log each of a test's 10,000 calls.
+    if highest.output_bytes > runtimes.limits.output_bytes:
+        limits["output_bytes"] = highest.output_bytes
     return UnitOptions(
         java=plan_jvm_options(build, (source.text for source in assignment.sources)),
-        limits=plan_limits(build, timeouts.longest_s, runtimes, configured=configured),
+        limits=limits,
         limits_per_invocation=timeouts.is_repeated,
         shortfalls=tuple(shortfalls),
     )

@@ -92,7 +92,8 @@ class LimitSettings(Section, frozen=True):
             `cpu_s`. Default: the cluster's.
         cpu_s: CPU time, in seconds. Default: the cluster's.
         memory_bytes: the size of the Java heap. Default: the cluster's.
-        output_bytes: the size of standard output, and of standard error. Default: the cluster's.
+        output_bytes: the size of standard output, and of standard error. Default: the cluster's, and for unit
+            tests its maximum.
         processes: threads and processes together. Default: the cluster's.
         tmp_bytes: the size of the data files, and of the files that the program writes. Default: the
             cluster's.

@@ -74,8 +74,10 @@ def doubt_reference(name: str, difference: Difference) -> Doubt:
     kind, subject = difference.restriction
     avoid = Answer(f"Change the {name} or the tests, so that they do without it")
     if kind is Kind.API:
-        need = f"uses {subject}, with which a submission could read the tests"
-        allow = Answer("Allow it", {"protected": widen([subject])})
+        need = f"uses {subject}"
+        allow = Answer(
+            "Allow it, although submissions may then read the tests", {"protected": widen([subject])}
+        )
     elif kind is Kind.CLASS:
         need, allow = f"uses {subject}", Answer("Let students use all of that class", {"trusted": [subject]})
     elif kind is Kind.READ:
@@ -87,8 +89,10 @@ def doubt_reference(name: str, difference: Difference) -> Doubt:
         need = f"has its own version of {subject}"
         allow = Answer("If students change it, list it under `student_files` instead of `provided_files`")
     else:
-        need, allow = "runs without protection", UNPROTECTED
+        need, allow = "needs something that protection prevents", UNPROTECTED
     places = "".join(f" ({line.file}:{line.number})" for line in difference.lines[:1] if line.number)
-    gain = f"{difference.other_points:g} instead of {difference.points:g}"
-    cause = f"the {name} passes more tests, {gain}, if it {need}{places}"
+    cause = (
+        f"the {name} {need}{places}. Grading does not allow that, "
+        f"so the number of passed tests falls from {difference.other_points:g} to {difference.points:g}"
+    )
     return Doubt(cause, (allow, avoid), code=codes.RESTRICTED_SOLUTION)

@@ -115,6 +115,13 @@ def test_explicit_limits_win_over_timeouts(run, gateway):
     )
 
 
+@pytest.mark.parametrize(("settings", "size"), [("", 8 * MIB), ("limits: {output_bytes: 1000}", 1000)])
+def test_unit_tests_may_print_as_much_as_the_cluster_allows(run, gateway, settings, size):
+    gateway.limits_max |= {"output_bytes": 8 * MIB}
+    run({"assignment.yml": settings})
+    assert gateway.last_program["limits"] == {"output_bytes": size}
+
+
 def test_a_timeout_beyond_the_maximum_is_named(run, gateway):
     grade, warnings = run({TEST: REPEATED.replace("20", "90")})
     assert (grade.points, gateway.last_program["limits"]) == (1, {"cpu_s": 60, "wall_s": 60})
