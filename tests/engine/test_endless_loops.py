@@ -232,7 +232,13 @@ JUNIT4 = "import org.junit.*; import org.junit.rules.*; import static org.junit.
 
 
 def _test(
-    java: JavaDriver, members: str, *, imports: str = IMPORTS, fields: str = "", protected: bool = False
+    java: JavaDriver,
+    members: str,
+    *,
+    imports: str = IMPORTS,
+    fields: str = "",
+    protected: bool = False,
+    stack_bytes: int = 0,
 ) -> JobResult:
     tests = Source("HalvesTest.java", f"{imports} public class HalvesTest {{ {members} }}")
     libraries = ("junit5",) if imports == IMPORTS else ("junit-vintage", "junit4", "junit5")
@@ -240,7 +246,7 @@ def _test(
         Program(
             (Source("Halves.java", HALVES.replace("FIELDS", fields)),),
             limits=LIMITS,
-            options=replace(CHECKED, libraries=libraries),
+            options=replace(CHECKED, libraries=libraries, stack_bytes=stack_bytes),
             unit_tests=UnitTests((tests,), protected=protected, strict=protected),
         )
     )
@@ -317,6 +323,17 @@ def test_a_later_test_gets_the_parameters_that_a_time_limit_would_leave(java: Ja
         @Test public void b() { assertEquals(0, shared[0]); }"""
     head = f"{JUNIT4} import org.junit.runners.*; @org.junit.runner.RunWith(Parameterized.class)"
     assert _list_proofs(_test(java, members, imports=head)) == {"a": "proof", "b": "passed"}
+
+
+def test_a_check_without_enough_stack_fails_no_later_test(java: JavaDriver) -> None:
+    # Each repetition runs the loop a few frames further from the end of the stack.
+    fields = """public static int dive(int room) { int left;
+        try { left = dive(room); } catch (StackOverflowError e) { return room; }
+        if (left == 0) count(600);
+        return left - 1; }"""
+    members = """@RepeatedTest(60) void dives(RepetitionInfo at) {
+        Halves.dive(4 * at.getCurrentRepetition()); }"""
+    assert verdicts(_test(java, members, fields=fields, stack_bytes=1 << 19)) == {"dives": "passed"}
 
 
 def test_a_test_that_expects_its_own_timeout_keeps_its_points(java: JavaDriver) -> None:

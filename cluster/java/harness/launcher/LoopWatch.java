@@ -53,8 +53,12 @@ public final class LoopWatch {
     public static void check(int rounds, String plan, Object[] values) {
         if (roundsLeft < 0) {
             isOff = true;
-        } else {
+            return;
+        }
+        try {
             Loops.sample(rounds, plan, values);
+        } catch (LinkageError unusable) {
+            isOff = true;  // an earlier check had no stack or heap to initialise a class
         }
     }
 }

@@ -63,6 +63,20 @@ public final class Loops {
         LoopWatch.isOff = true;
         Host.exportToPrograms(LoopWatch.PACKAGE);
         Class.forName(LoopWatch.class.getName(), true, ClassLoader.getSystemClassLoader());  // while there is stack
+        initialiseJdkClasses();
+    }
+
+    /**
+     * Initialises the JDK's classes that a check uses. If a check did so without enough stack or heap, such a class would
+     * stay unusable for the program too.
+     */
+    private static void initialiseJdkClasses() {
+        Byte.valueOf((byte) 0);
+        Character.valueOf('0');
+        Long.valueOf(0);
+        Short.valueOf((short) 0);
+        Thread.currentThread().getState();
+        LockSupport.unpark(null);
     }
 
     /** Starts the checks. The program's main thread calls this, once its standard streams are connected. */
