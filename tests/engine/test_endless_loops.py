@@ -144,6 +144,11 @@ def test_the_same_generated_loops_are_proved_if_they_make_no_progress(java: Java
 
 
 ENDING = {
+    "a look at the class file": (
+        """int n = 9; while (n > 0) n /= 2;
+        System.out.print(Main.class.getResourceAsStream("Main.class").readAllBytes().length);""",
+        "",
+    ),
     "a full heap that runs the action of a stream": (
         """StringBuilder all = new StringBuilder(); String part = "x".repeat(9000);
         try (var one = List.of(1).stream().onClose(() -> System.exit(0))) {
@@ -208,6 +213,10 @@ ENDING = {
     "a recursion that overflows the stack": (
         "try { dive(200); } catch (StackOverflowError e) { System.out.print(e.getStackTrace()[1]); }",
         "static void dive(int n) { int k = n; while (k > 0) k -= n / n;\ndive(n); }",
+    ),
+    "a stack overflow in a method that begins without code": (
+        "try { dive(3); } catch (StackOverflowError e) { System.out.print(e.getStackTrace()[0]); }",
+        "static void dive(int n) { int k;\nk = n; while (k > 0) k -= n / n; dive(n); }",
     ),
     "a method that the checks would make too large": (
         "int n = 9, k = 1;" + "while (n > 0) n -= k;" * 50 + "n = Math.abs(n);" * 12_800,

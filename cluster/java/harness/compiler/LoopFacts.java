@@ -27,12 +27,13 @@ import java.util.regex.Pattern;
  */
 final class LoopFacts extends TreeScanner {
     /**
-     * APIs that run the program's code in the JVM's own threads, change its methods, start it in another JVM, or notice that
-     * a check keeps a string alive.
+     * APIs that run the program's code in the JVM's own threads, read or change its bytecode, start it in another JVM, or
+     * notice that a check keeps a string alive.
      */
     private static final Pattern EXCLUDES_CHECKS = Pattern.compile("""
-            java\\.lang\\.(?:(?:foreign|instrument|invoke|management|ref)\\..*|Process.*|reflect\\.Proxy|SecurityManager)
+            java\\.lang\\.(?:(?:classfile|foreign|instrument|invoke|management|ref)\\..*|Process.*|reflect\\.Proxy|SecurityManager)
             | java\\.util\\.WeakHashMap
+            | (?:com\\.tngtech\\.archunit|org\\.apache\\.bcel|org\\.objectweb\\.asm)\\..*
             | java\\.awt\\..* | .*ClassLoader | (?:com\\.sun|javax\\.(?:imageio|management|tools)|jdk|sun)\\..*
             | (?:javassist|mockit|net\\.bytebuddy|org\\.(?:easymock|jacoco|mockito|powermock))\\..*
             """, Pattern.COMMENTS);
@@ -228,6 +229,12 @@ final class LoopFacts extends TreeScanner {
         scan(tree.params);
         scan(tree.defaultValue);
         scan(tree.body);
+    }
+
+    /** A test may read a class file to see which APIs it uses, and would find those of the checks. */
+    @Override
+    public void visitLiteral(JCTree.JCLiteral tree) {
+        excludesChecks |= tree.value instanceof String text && text.endsWith(".class");
     }
 
     @Override

@@ -63,14 +63,16 @@ public final class Loops {
         LoopWatch.isOff = true;
         Host.exportToPrograms(LoopWatch.PACKAGE);
         Class.forName(LoopWatch.class.getName(), true, ClassLoader.getSystemClassLoader());  // while there is stack
-        initialiseJdkClasses();
+        initialiseClasses();
     }
 
     /**
-     * Initialises the JDK's classes that a check uses. If a check did so without enough stack or heap, such a class would
-     * stay unusable for the program too.
+     * Initialises the classes that a check uses. If a check did so without enough stack or heap, such a class would stay
+     * unusable for the program too. This call also puts them into the CDS archive. Linking a class from elsewhere takes an
+     * identity hash code, and so changes the order of the program's later hash tables.
      */
-    private static void initialiseJdkClasses() {
+    private static void initialiseClasses() {
+        new LoopPeriod("0 0 0");
         Byte.valueOf((byte) 0);
         Character.valueOf('0');
         Long.valueOf(0);
