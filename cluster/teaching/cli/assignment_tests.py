@@ -21,7 +21,7 @@ from cluster.teaching.assignments.cases import CaseReader, read_judge
 from cluster.teaching.assignments.steps.solution_outputs import complete_cases
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, FileRole, Role
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.model.paths import matches_pattern
+from cluster.teaching.scoring.model.paths import list_folders, matches_pattern
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.points.responses import ProgramOutcome
 from cluster.teaching.scoring.tasks.case_tasks import CaseTasks
@@ -46,6 +46,7 @@ class AssignmentCases:
         reader = CaseReader(settings, None)
         paths = [path for module in project.modules for path in (*module.sources, *module.data)]
         outputs = ((pair.name, path) for pair in pairs for path in pair.paths[1:])
+        folders = (each for each in list_folders(settings.output_paths) if (project.folder / each).is_dir())
         self._assignment = Assignment(
             "",
             settings,
@@ -57,6 +58,7 @@ class AssignmentCases:
                 FileRole(path, Role.CASE, FileReason.OUTPUT_OF, name) for name, path in outputs
             ),
             folder=str(project.folder),
+            output_folders=tuple(sorted(folders)),
         )
         self.names = [case.name for case in self._assignment.cases]
 

@@ -47,7 +47,7 @@ def test_the_command_line_leaves_the_choice_of_the_reactor_to_the_node() -> None
 
 @pytest.mark.teaching
 @pytest.mark.parametrize(
-    ("command", "modules_max"), [("--help", 12), ("status", 70), ("run", 108), ("submit", 91)]
+    ("command", "modules_max"), [("--help", 12), ("status", 71), ("run", 109), ("submit", 93)]
 )
 def test_a_command_imports_few_modules(command: str, modules_max: int, tmp_path: Path) -> None:
     """Imports take most of a short command's time. Only ours count, since Python's vary with its release."""

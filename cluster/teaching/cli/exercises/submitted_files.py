@@ -11,7 +11,6 @@ import msgspec
 from cluster.cli.announcements import describe_largest, select_named
 from cluster.errors import JobError
 from cluster.formatting import abbreviate, format_size
-from cluster.projects.data_files import NamedPaths, is_document, is_source_backup
 from cluster.projects.model import Project, find_project_folder, read_project
 from cluster.source.java_text import DESCRIPTORS, ENDING
 from cluster.teaching.api.exercises import SUBMISSION_BYTES_MAX, SUBMISSION_FILES_MAX, TEXT_MAX, StudentView
@@ -124,6 +123,10 @@ def _is_copy(project: Project, selection: Selection, name: str, *, exact: bool =
 def _read_data(project: Project, selection: Selection, files: Mapping[str, bytes]) -> dict[str, bytes]:
     """Return the other files that fit beside these: first those that are named, and then the smallest."""
     paths = [name for module in project.modules for name in module.data]
+    if not paths:
+        return {}
+    from cluster.projects.data_files import NamedPaths, is_document, is_source_backup  # slow to import
+
     in_code = NamedPaths.in_code(read_sources(files).values(), paths)
     named = {name for name in paths if name in selection.editable or in_code.has(name)}
     candidates = [

@@ -22,7 +22,7 @@ from cluster.teaching.scoring.tasks.task import Task
 
 _INPUT = re.compile(r"\bSystem\s*+\.\s*+(?:in\b|\*)")
 _CONTEXT_MAX = 300
-_DECLARATION = r"(?:[\w.]++\s++)+\w++\s*+=\s*+(?:new\s++[\w.]++\s*+\(\s*+)++\Z"
+_DECLARATION = r"(?:[\w.]++\s++)+\w++\s*+=\s*+(?>new\s++[\w.]++\s*+\(\s*+)++\Z"
 _STATIC_READER = re.compile(rf"\bstatic\s++{_DECLARATION}")
 _LOCAL_READER = re.compile(rf"[;{{}}]\s*+(?:try\s*+\(\s*+)?{_DECLARATION}")
 _BUFFERED = re.compile(r"(?:Scanner|Reader)\s*+\(\s*+\Z")

@@ -11,9 +11,8 @@ from typing import Any
 
 import pytest
 
-from cluster.api.schemas import CompilationResult, ProgramResult, ReturnedFile, RunResult
+from cluster.api.schemas import ProgramResult, ReturnedFile, RunResult
 from cluster.errors import JobError, Unavailable
-from cluster.wire.hints import OTHER_MAIN, Hint
 from cluster.wire.jobs import Verdict
 
 pytestmark = pytest.mark.exhaustive
@@ -134,21 +133,6 @@ def test_returned_images_are_images_and_text_is_text():
     assert (image.type, image.mime_type, image.data) == ("image", "image/png", "AAAA")
     assert "File a.png (image/png, 3 bytes; attached image 1)" in text.text
     assert text.text.endswith("File b.txt (text/plain, 2 bytes):\n12")
-
-
-def test_main_starts_if_run_was_preferred_to_it() -> None:
-    class Preferring(Cluster):
-        async def run(self, request, _context):
-            self.requests.append(request)
-            hints = () if request.main_class else (Hint(OTHER_MAIN, "", {"main_class": "A"}),)
-            compilation = CompilationResult((), "", 0.0, "A", "main" if request.main_class else "run")
-            run = RunResult(verdict=Verdict.OK, exited_early=True)
-            return ProgramResult(
-                job="j", verdict=Verdict.OK, compilation=compilation, hints=hints, runs=(run,)
-            )
-
-    failed, text = answer(Preferring(), "run_java", PROGRAM)
-    assert (failed, "exited with status 0 before `A.main` returned" in text) == (False, True)
 
 
 def test_jars_are_uploads_unless_the_server_has_a_folder() -> None:

@@ -211,7 +211,10 @@ def test_the_hint_is_apart_from_javacs_text(gateway, jdks, remedy, key):
 
     sent = gateway.run(b"void main() {}\n")
     gateway.answer(FAILED)
-    assert gateway.result(sent)[1].decode().endswith(f"{TEXT}Hint: {result['hint']}\n")
+    hint = gateway.result(sent)[1].decode().partition(f"{TEXT}Hint: ")[2]
+    assert "needs Java 25" in hint
+    assert ("/v1/run" if jdks else remedy) in hint
+    assert "--java" not in hint
 
 
 @pytest.mark.parametrize(

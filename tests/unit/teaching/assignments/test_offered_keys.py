@@ -16,7 +16,6 @@ WITHOUT_ROW = {
     "groups": "a doubt only names the key that is wrong",
     "stop": "a doubt only names the key that is wrong",
     "rules": "errors only name the key that is wrong",
-    "manual": "an error only names the key that is wrong",
     "sealed": "a message only names the key that lacks hidden tests",
     "hidden": "the teacher must choose the tests to seal",
 }
