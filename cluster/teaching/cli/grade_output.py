@@ -29,6 +29,7 @@ from cluster.teaching.scoring.points.java_names import collect_types
 from cluster.teaching.scoring.points.missing_classes import MissingClasses
 from cluster.teaching.scoring.points.prompt_hints import guess_prompts
 from cluster.teaching.scoring.points.rubric import Rubric
+from cluster.teaching.scoring.points.source_roles import find_test_words
 from cluster.teaching.scoring.points.weights import describe_points
 from cluster.teaching.scoring.tasks.visible_part import read_solution
 
@@ -63,7 +64,9 @@ def print_students_files(rubric: Rubric) -> None:
     starter = assignment.select(Role.STUDENT)
     paths = [source.path for source in starter if source.reason in _WRITTEN]
     supplied = assignment.list_types(*Role)
-    written = collect_types(read_solution(assignment)) if assignment.solution else rubric.policy.simple_names
+    written = collect_types(read_solution(assignment))
+    if not assignment.solution:  # the policy guesses `RemoveValue` from `RemoveValueTest`
+        written = rubric.policy.simple_names & find_test_words(assignment)
     paths += sorted(name + ENDING for name in written - supplied)
     others = [source.path for source in starter if source.reason not in _WRITTEN]
     if names := [path.rpartition("/")[2] for path in paths or others]:

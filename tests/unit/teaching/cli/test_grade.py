@@ -85,6 +85,15 @@ def test_only_the_files_of_the_task_are_named_as_students_work(url: str, course:
     assert roles == ["  students write: Bank.java; they may also change 1 other file"]
 
 
+@pytest.mark.parametrize("starter", [{}, {"src/main/java/Bank.java": "class Bank { }"}])
+def test_a_test_that_is_named_after_a_method_names_no_file_of_students(url, tmp_path, starter):
+    test = "class PaysTest { @Test void pays() { new Bank(); } }"
+    other = "class BankTest { @Test void owes() { new Bank(); } }"
+    made(tmp_path, **{"src/test/java/PaysTest.java": test, "src/test/java/BankTest.java": other, **starter})
+    ran = CliRunner().invoke(main, ["grade", "--gateway", url, "--check", str(tmp_path)])
+    assert "  students write: Bank.java" in ran.stdout.splitlines()
+
+
 def test_mistakes_are_one_line_each(url: str, course: Path) -> None:
     made(course, **{"bank/assignment.yml": "jaava: 21"})
     for arguments, status, told in (
