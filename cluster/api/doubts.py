@@ -37,7 +37,7 @@ class CitedLine(msgspec.Struct, frozen=True, omit_defaults=True):
 
 
 class Evidence(msgspec.Struct, frozen=True, omit_defaults=True):
-    """What a doubt means for one student.
+    """One student's part of a doubt.
 
     Attributes:
         student: the name by which `confirmed` knows the student. In an exercise, it names one attempt.

@@ -13,7 +13,7 @@ FILE_USES_MAX = 5000
 
 
 class FileUseKind(enum.StrEnum):
-    """What happened to a file or a folder.
+    """The kinds of use of a file or a folder.
 
     `read`: it was opened for reading, or that was refused because it is secret. `examined`: it was listed, or
     its existence or attributes were asked for. `written`: it was opened for writing, created, moved or

@@ -47,7 +47,7 @@ class Entry:
 
 @attrs.frozen
 class Search:
-    """What a request says about its entry point.
+    """The fields of a request that decide its entry point.
 
     Attributes:
         wanted: a class named by the caller, with dots or slashes; empty for none.

@@ -30,7 +30,7 @@ _NUMBER = re.compile(r"\d+")
 
 @attrs.frozen
 class DataUse:
-    """What a run of the solution did with the data files.
+    """The uses of the data files in a run of the solution.
 
     Attributes:
         opened: the solution opened them.

@@ -6,7 +6,7 @@ import itertools
 from collections.abc import Iterator
 
 UNPROVABLE = "long loopOdd = 1; while (loopOdd != 0) { loopOdd += 2; }"
-"""It steps over its end. Its variable keeps changing, so it runs to the time limit."""
+"""This loop steps over its end. Its variable keeps changing, so it runs to the time limit."""
 
 PROVABLE = (
     # The update is forgotten.

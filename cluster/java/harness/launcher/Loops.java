@@ -22,7 +22,7 @@ public final class Loops {
     /** The kind of the record with a proof, as in {@code protocol.py}. */
     private static final int RECORD = 'N';
 
-    // What the driver of unit tests runs, as in StoppedLoop.java.
+    // The kinds of code that the driver of unit tests runs, as in StoppedLoop.java.
     private static final int NO_TEST = 0;
     private static final int WHOLE_TEST = 2;
 

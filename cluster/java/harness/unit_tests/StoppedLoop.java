@@ -8,7 +8,7 @@ import org.junit.platform.launcher.TestIdentifier;
 final class StoppedLoop extends Error {
     private static final long serialVersionUID = 1;
 
-    // What runs next.
+    // The kinds of code that can run next.
     private static final int NO_TEST = 0;
     private static final int INVOCATION = 1;
     private static final int WHOLE_TEST = 2;

@@ -29,7 +29,7 @@ _JSON_BYTES = 100
 
 
 class Selection(msgspec.Struct, frozen=True):
-    """What an exercise says about the files to send. The default suits an exercise that can't be read.
+    """An exercise's rules for the files to send. The default suits an exercise that can't be read.
 
     Attributes:
         originals: a digest of each locked file by its path; empty for a binary one. Copies are not sent.

@@ -11,7 +11,7 @@ from cluster.api.doubts import CitedLine
 
 
 class Kind(StrEnum):
-    """What a submission may not do. Teachers keep these words in `confirmed`, so they must not change."""
+    """The kinds of restriction. Teachers keep these words in `confirmed`, so they must not change."""
 
     API = "use"
     """Use an API that is not on the allowlist, or a guarded member."""
