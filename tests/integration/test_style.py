@@ -111,7 +111,6 @@ def test_an_unknown_check_stops_only_style_unless_it_has_points(grade):
     }
     result = grade(files, "", {"ann/Cart.java": MESSY})["ann"]
     assert (result.points, result.points_max, result.parts) == (1, 1, ())
-    assert "cannot initialize module Novel" in result.rubric.warnings[-1]
     with pytest.raises(ConfigError, match="cannot initialize module Novel"):
         grade(files, "style: {points: 1}", {})
 

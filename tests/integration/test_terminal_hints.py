@@ -39,7 +39,7 @@ def test_the_command_test_prints_hints_too(run, tmp_path):
     test = "class MainTest { @org.junit.jupiter.api.Test void runs() { Main.main(null); } }"
     (tmp_path / "test/MainTest.java").write_text(f"import org.junit.jupiter.api.*; {test}")
     status, screen = run(COMMON["unknown class"].source, command=("test",))
-    assert (status, screen.count("hint: Java's class 'Scanner' needs an import.")) == (1, 1), screen
+    assert (status, screen.count("'import java.util.Scanner;'")) == (1, 1), screen
 
 
 @pytest.mark.parametrize("source", [SHORT_MAIN, COMPACT], ids=["in a class", "compact"])
