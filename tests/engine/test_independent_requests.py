@@ -47,11 +47,12 @@ JDKS = find_jdks()
 def comparison(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[ContextComparison]:
-    """Compile only these two programs: the whole harness takes several times as long."""
+    """Compile only these programs: the whole harness takes several times as long."""
     jdk = JDKS[request.param]
     classes = tmp_path_factory.mktemp("classes")
     harness = Path(str(resources.files("cluster.java") / "harness"))
-    sources = [path for part in ("compiler", "assist", "shared") for path in harness.glob(f"{part}/*.java")]
+    parts = ("compiler", "assist", "shared", "launcher")  # the checks of loops use the launcher's constants
+    sources = [path for part in parts for path in harness.glob(f"{part}/*.java")]
     flags = [*(f"-J{flag}" for flag in QUICK), *access(HARNESS), "-encoding", "UTF-8"]
     subprocess.run([jdk.javac, *flags, "-d", classes, *sources], check=True)
     prepared = libraries.prepare({}, tmp_path_factory.mktemp("libraries"))
