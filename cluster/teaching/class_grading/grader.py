@@ -29,7 +29,6 @@ from cluster.teaching.class_grading.unproven_tests import UnprovenTests
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader, verify_parts
-from cluster.teaching.scoring.parts.visible_run import verify_independence, verify_visible_part
 from cluster.teaching.scoring.points.gate import withhold
 from cluster.teaching.scoring.points.grades import Grade
 from cluster.teaching.scoring.points.protection import Policy
@@ -39,6 +38,7 @@ from cluster.teaching.scoring.tasks.job_queue import JobQueue, Step, Steps
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.result_cache import InMemory, Kept
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, require_runs
+from cluster.teaching.scoring.visible_run import verify_independence, verify_visible_part
 
 T = TypeVar("T")
 

@@ -54,7 +54,7 @@ def measure(judge: Judge, count: float, clients: int, at_once: int) -> Measureme
     """
     verdicts = BLOCK * math.ceil(count / len(BLOCK))
     loops = deal_loops()
-    makers = {
+    makers: dict[Verdict, Callable[[], Submission]] = {
         Verdict.OK: submissions.make_hello,
         Verdict.COMPILE_ERROR: submissions.make_compile_error,
         Verdict.TIME_LIMIT: lambda: submissions.make_endless_loop(next(loops)),

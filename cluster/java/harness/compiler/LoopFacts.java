@@ -31,7 +31,8 @@ final class LoopFacts extends TreeScanner {
      * notice that a check keeps a string alive.
      */
     private static final Pattern EXCLUDES_CHECKS = Pattern.compile("""
-            java\\.lang\\.(?:(?:classfile|foreign|instrument|invoke|management|ref)\\..*|Process.*|reflect\\.Proxy|SecurityManager)
+            java\\.lang\\.(?:classfile|foreign|instrument|invoke|management|ref)\\..*
+            | java\\.lang\\.(?:Process.*|reflect\\.Proxy|SecurityManager)
             | java\\.util\\.WeakHashMap
             | (?:com\\.tngtech\\.archunit|org\\.apache\\.bcel|org\\.objectweb\\.asm)\\..*
             | java\\.awt\\..* | .*ClassLoader | (?:com\\.sun|javax\\.(?:imageio|management|tools)|jdk|sun)\\..*

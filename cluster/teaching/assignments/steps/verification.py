@@ -18,10 +18,10 @@ from cluster.teaching.assignments.steps.trusted_jars import trust_jars
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.files import FILE_MAX
+from cluster.teaching.scoring.model.restrictions import PROTECTION, Kind
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
 from cluster.teaching.scoring.plain_run.reference import compare_reference, doubt_reference
-from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Kind
 from cluster.teaching.scoring.plain_run.trials import Trial, lift_in_policy
 from cluster.teaching.scoring.points import baseline
 from cluster.teaching.scoring.points.protection import (

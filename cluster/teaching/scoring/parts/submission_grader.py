@@ -10,6 +10,7 @@ from cluster.errors import JobError
 from cluster.teaching.scoring.files.contents import contents_of
 from cluster.teaching.scoring.files.encodings import doubt_students_encoding
 from cluster.teaching.scoring.model.assignment import Environment, Role
+from cluster.teaching.scoring.model.restrictions import Difference
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import Verdict
 from cluster.teaching.scoring.parts.faulty import scorer as own_tests
@@ -18,10 +19,8 @@ from cluster.teaching.scoring.parts.faulty.verification import verify as verify_
 from cluster.teaching.scoring.parts.part_doubts import measure_doubts
 from cluster.teaching.scoring.parts.rules import code_rules
 from cluster.teaching.scoring.parts.style import scorer as style
-from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.plain_run import comparison
 from cluster.teaching.scoring.plain_run.questions import doubt_difference
-from cluster.teaching.scoring.plain_run.restrictions import Difference
 from cluster.teaching.scoring.plain_run.submissions import PlainRuns
 from cluster.teaching.scoring.points.baseline import EMPTY
 from cluster.teaching.scoring.points.grades import Grade, add_parts, ungraded
@@ -32,6 +31,7 @@ from cluster.teaching.scoring.points.scorer import grade_submission, score_unsea
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.requests import NoProgram
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished, gather
+from cluster.teaching.scoring.visible_run import run_tasks
 
 
 class SubmissionGrader:

@@ -9,7 +9,7 @@ for the teacher, and never a grade.
 
 | module | job |
 | --- | --- |
-| `restrictions` | the types |
+| `model.restrictions` | the types |
 | `touches` | lists the restrictions that may have affected a run |
 | `trials` | builds the requests of a run without some restrictions |
 | `comparison` | decides which trials run, and finds the restrictions that cost points |

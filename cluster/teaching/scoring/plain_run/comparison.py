@@ -15,7 +15,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
-from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Difference, Restriction, Touch
+from cluster.teaching.scoring.model.restrictions import PROTECTION, Difference, Restriction, Touch
 from cluster.teaching.scoring.plain_run.trials import Trial
 from cluster.teaching.scoring.tasks.rounds import Rounds, gather
 

@@ -15,9 +15,9 @@ from msgspec import UNSET
 from cluster.api.protection import EQUALS
 from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.doubts import Answer, Doubt, Evidence, confirm
+from cluster.teaching.scoring.model.restrictions import Difference, Kind, Restriction
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Submission
-from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
 from cluster.teaching.scoring.points.gate import is_answered_for
 
 _ANSWER = re.compile(

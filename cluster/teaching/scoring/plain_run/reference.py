@@ -12,11 +12,11 @@ from cluster.errors import ConfigError, JobError
 from cluster.teaching.scoring.model import doubt_codes as codes
 from cluster.teaching.scoring.model.assignment import Assignment, Environment
 from cluster.teaching.scoring.model.doubts import Answer, Doubt
+from cluster.teaching.scoring.model.restrictions import PROTECTION, Difference, Kind, Touch
 from cluster.teaching.scoring.model.submission import Contents
 from cluster.teaching.scoring.model.verdict import PASSED, Verdict
 from cluster.teaching.scoring.plain_run.comparison import Comparison, Measurement
 from cluster.teaching.scoring.plain_run.questions import UNPROTECTED
-from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Difference, Kind, Touch
 from cluster.teaching.scoring.plain_run.touches import TouchFinder
 from cluster.teaching.scoring.plain_run.trials import Trial, Trials
 from cluster.teaching.scoring.points.protection import Policy

@@ -8,12 +8,11 @@ import attrs
 
 from cluster.errors import JobError
 from cluster.teaching.scoring.model.assignment import Environment
+from cluster.teaching.scoring.model.restrictions import Difference, Kind, Restriction, Touch
 from cluster.teaching.scoring.model.submission import Contents, Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, Verdict
-from cluster.teaching.scoring.parts.visible_run import run_tasks
 from cluster.teaching.scoring.plain_run.comparison import Comparison, Measurement
 from cluster.teaching.scoring.plain_run.questions import join_files, read_decisions
-from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction, Touch
 from cluster.teaching.scoring.plain_run.touches import TouchFinder, find_mentions
 from cluster.teaching.scoring.plain_run.trials import Trial, TrialRun, Trials
 from cluster.teaching.scoring.points.grades import Grade, add_parts
@@ -23,6 +22,7 @@ from cluster.teaching.scoring.points.scorer import name_results, score_tests
 from cluster.teaching.scoring.points.trusted_classes import list_handed
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.rounds import Rounds, Unfinished
+from cluster.teaching.scoring.visible_run import run_tasks
 
 
 class PlainRuns:

@@ -17,7 +17,7 @@ from cluster.source.usage import find_named_classes
 from cluster.source.wrapped_source import LINE_END
 from cluster.teaching.scoring.model.assignment import Role
 from cluster.teaching.scoring.model.file_reasons import FileReason
-from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Kind, Restriction, Touch
+from cluster.teaching.scoring.model.restrictions import PROTECTION, Kind, Restriction, Touch
 from cluster.teaching.scoring.points.helper_classes import list_unit_helpers
 from cluster.teaching.scoring.points.java_names import collect_types, strip_nested, strip_package
 from cluster.teaching.scoring.points.responses import ProgramOutcome, Reason

@@ -14,8 +14,8 @@ import attrs
 
 from cluster.teaching.scoring.model.assignment import Assignment, Environment, Role
 from cluster.teaching.scoring.model.file_reasons import FileReason
+from cluster.teaching.scoring.model.restrictions import Kind, Restriction
 from cluster.teaching.scoring.model.submission import Contents
-from cluster.teaching.scoring.plain_run.restrictions import Kind, Restriction
 from cluster.teaching.scoring.points.helper_classes import find_needed
 from cluster.teaching.scoring.points.java_names import strip_package
 from cluster.teaching.scoring.points.protection import Policy

@@ -12,9 +12,9 @@ from msgspec import UnsetType
 from cluster.api.doubts import Doubt
 from cluster.teaching.scoring.model.part import Part
 from cluster.teaching.scoring.model.problem import Judgement
+from cluster.teaching.scoring.model.restrictions import Touch
 from cluster.teaching.scoring.model.submission import Submission
 from cluster.teaching.scoring.model.verdict import INCONCLUSIVE, PASSED, Verdict
-from cluster.teaching.scoring.plain_run.restrictions import Touch
 from cluster.teaching.scoring.points.responses import ERROR_MARK, Reason, summarize_reasons
 from cluster.teaching.scoring.points.rubric import VISIBLE, Group, Rubric, collect_members
 

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 import attrs
 
 from cluster.teaching.scoring.model.assignment import Assignment
+from cluster.teaching.scoring.model.restrictions import Kind, Restriction, Touch
 from cluster.teaching.scoring.plain_run.questions import read_decisions
-from cluster.teaching.scoring.plain_run.restrictions import Kind, Restriction, Touch
 from cluster.teaching.scoring.points.grades import Grade
 
 _WORDING = {

@@ -13,8 +13,8 @@ from cluster.api.doubts import CitedLine
 from cluster.teaching.exercise_server.service import queue
 from cluster.teaching.exercise_server.store import attempts, plain_runs
 from cluster.teaching.scoring.model.files import File
+from cluster.teaching.scoring.model.restrictions import Difference, Kind, Restriction, Touch
 from cluster.teaching.scoring.parts.submission_grader import SubmissionGrader
-from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction, Touch
 from cluster.wire.jobs import Verdict
 from tests.support.store.postgres_store import gateway_fixture, server_fixture  # noqa: F401 (fixtures)
 from tests.support.teaching.gradebook_world import world_fixture  # noqa: F401 (a fixture)

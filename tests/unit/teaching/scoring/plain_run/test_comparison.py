@@ -4,9 +4,9 @@ import random
 
 import pytest
 
+from cluster.teaching.scoring.model.restrictions import PROTECTION, Kind, Restriction, Touch
 from cluster.teaching.scoring.plain_run import comparison
 from cluster.teaching.scoring.plain_run.comparison import Comparison, Measurement
-from cluster.teaching.scoring.plain_run.restrictions import PROTECTION, Kind, Restriction, Touch
 from cluster.teaching.scoring.plain_run.trials import Trial
 
 MOVE = Restriction(Kind.API, "java.nio.file.Files.move")

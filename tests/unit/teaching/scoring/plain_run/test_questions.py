@@ -2,6 +2,7 @@
 
 import pytest
 
+from cluster.teaching.scoring.model.restrictions import Difference, Kind, Restriction
 from cluster.teaching.scoring.model.settings import Settings
 from cluster.teaching.scoring.model.submission import Student, Submission
 from cluster.teaching.scoring.plain_run.questions import (
@@ -10,7 +11,6 @@ from cluster.teaching.scoring.plain_run.questions import (
     list_allowed_files,
     read_decisions,
 )
-from cluster.teaching.scoring.plain_run.restrictions import Difference, Kind, Restriction
 
 FILE = Restriction(Kind.READ, "data/a b.txt")
 

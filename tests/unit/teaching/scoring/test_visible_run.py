@@ -9,13 +9,13 @@ from cluster.teaching.scoring.model.assignment import Environment
 from cluster.teaching.scoring.model.files import File
 from cluster.teaching.scoring.model.settings import JavaSettings
 from cluster.teaching.scoring.model.submission import Contents, Student, Submission
-from cluster.teaching.scoring.parts.visible_run import run_tasks, verify_independence, verify_visible_part
 from cluster.teaching.scoring.points.responses import Compilation, ProgramOutcome, UnitResult
 from cluster.teaching.scoring.points.rubric import Rubric, build_items
 from cluster.teaching.scoring.points.scorer import grade_submission
 from cluster.teaching.scoring.published.results import describe_grade
 from cluster.teaching.scoring.tasks.modules import ModuleRequests
 from cluster.teaching.scoring.tasks.task import TaskKind
+from cluster.teaching.scoring.visible_run import run_tasks, verify_independence, verify_visible_part
 from tests.support.folders import made
 from tests.support.teaching.grading_course import FULL, TESTS
 
