@@ -10,7 +10,10 @@ from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys
 
 from cluster.client.owner import find_owner_token
+from frontend import bundle
 from tests.browser.pages import ExercisePage, TeacherPage, clear_storage
+from tests.integration.live import live_cluster
+from tests.support.projects.zips import zip_bytes
 
 
 @attrs.frozen
@@ -87,3 +90,28 @@ class AuthorPage(TeacherPage):
         finally:
             self.chrome.close()
             self.chrome.switch_to.window(own)
+
+
+LOSE_RESPONSE = """const send = window.fetch;
+    window.fetch = async (url, options) => {
+        const response = await send(url, options);
+        if (!String(url).endsWith('publications') || options.body.includes('dry_run')) return response;
+        window.fetch = send;
+        throw new TypeError('lost');
+    }"""
+
+
+def open_zip(browser, url, tmp_path, files):
+    (tmp_path / "task.zip").write_bytes(zip_bytes(files))
+    page = AuthorPage.start(browser, url)
+    page.click("New exercise")
+    page.get("#zip-input").send_keys(str(tmp_path / "task.zip"))
+    page.get("#statement")
+    return page
+
+
+def serve_authors(tmp_path_factory):
+    """Yield a private gateway's URL. The shared one has a public address for LTI, and reads no folders."""
+    bundle.build()
+    with live_cluster(tmp_path_factory.mktemp("author") / "c", 1) as cluster:
+        yield f"http://127.0.0.1:{cluster.http_port}/"

@@ -20,7 +20,7 @@ from cluster.teaching.scoring.published.kept_files import keep_folder
 from cluster.teaching.scoring.templates import read_template
 from frontend import bundle
 from tests.browser.accessibility import Listener, list_barriers
-from tests.browser.authors import AuthorPage
+from tests.browser.authors import LOSE_RESPONSE, AuthorPage, open_zip, serve_authors
 from tests.browser.pages import TeacherPage, View, enter_frame
 from tests.integration.live import eventually, live_cluster
 from tests.releases.stores.record import configure_store
@@ -42,10 +42,7 @@ SUBMISSIONS = {
 
 @pytest.fixture(scope="module")
 def url(tmp_path_factory):
-    """A private gateway. The shared one has a public address for LTI, so it reads no folders."""
-    bundle.build()
-    with live_cluster(tmp_path_factory.mktemp("author") / "c", 1) as cluster:
-        yield f"http://127.0.0.1:{cluster.http_port}/"
+    yield from serve_authors(tmp_path_factory)
 
 
 def add_test(page, kind):
@@ -319,15 +316,6 @@ def test_second_editor_is_told_of_the_first_ones_version(browser, url, tmp_path)
     assert (client.exercises.find(name), client.exercises.find(f"{name}-2").version) == (None, 3)
 
 
-LOSE_RESPONSE = """const send = window.fetch;
-    window.fetch = async (url, options) => {
-        const response = await send(url, options);
-        if (!String(url).endsWith('publications') || options.body.includes('dry_run')) return response;
-        window.fetch = send;
-        throw new TypeError('lost');
-    }"""
-
-
 @pytest.mark.lengthy
 def test_work_outlasts_a_lost_response_another_tab_and_its_exercise(browser, url, tmp_path):
     name, teacher = make_unique_name(), Client(url.rstrip("/")).exercises
@@ -536,15 +524,6 @@ def test_dropped_folder_is_sorted_into_parts_and_its_settings_are_edited_as_text
     page.select("JUnit tests")
     assert page.value("#exercise-title") == "Loans"
     assert "0 hidden, 7 points" in page.check()
-
-
-def open_zip(browser, url, tmp_path, files):
-    (tmp_path / "task.zip").write_bytes(zip_bytes(files))
-    page = AuthorPage.start(browser, url)
-    page.click("New exercise")
-    page.get("#zip-input").send_keys(str(tmp_path / "task.zip"))
-    page.get("#statement")
-    return page
 
 
 READER = b"""public class Sum { public static void main(String[] args) throws Exception {

@@ -8,11 +8,15 @@ from selenium.webdriver.common.keys import Keys
 from cluster.client import Client
 from cluster.teaching.scoring.templates import read_template
 from tests.browser.accessibility import list_barriers
-from tests.browser.authors import AuthorPage
-from tests.browser.test_authoring import LOSE_RESPONSE, open_zip, url  # noqa: F401 (a fixture)
+from tests.browser.authors import LOSE_RESPONSE, AuthorPage, open_zip, serve_authors
 from tests.support.names import make_unique_name
 
 pytestmark = pytest.mark.lengthy
+
+
+@pytest.fixture(scope="module")
+def url(tmp_path_factory):
+    yield from serve_authors(tmp_path_factory)
 
 
 def wait_for_marks(page, *names):
@@ -20,7 +24,7 @@ def wait_for_marks(page, *names):
     page.until(lambda: [each or "" for each in page.script(script)] == [*names], f"{names} are marked")
 
 
-def test_wrong_values_are_marked_and_everything_follows_the_solutions_class(browser, url, tmp_path):  # noqa: F811
+def test_wrong_values_are_marked_and_everything_follows_the_solutions_class(browser, url, tmp_path):
     files = read_template("junit")
     calls = ", ".join(["new Counter().value()"] * 12)
     files["assignment.yml"] += f"calls: [{calls}]\nshow: [Counter.java]\n".encode()
@@ -63,7 +67,7 @@ def test_wrong_values_are_marked_and_everything_follows_the_solutions_class(brow
     assert page.tabs() == ["Tally.java"]
 
 
-def test_a_refused_publication_keeps_the_name_and_a_deleted_exercise_leads_home(browser, url):  # noqa: F811
+def test_a_refused_publication_keeps_the_name_and_a_deleted_exercise_leads_home(browser, url):
     name, client = make_unique_name(), Client(url.rstrip("/"))
     page = AuthorPage.start(browser, url)
     page.begin("Method calls")
@@ -106,7 +110,7 @@ def test_a_refused_publication_keeps_the_name_and_a_deleted_exercise_leads_home(
     assert (client.exercises.find(f"{name}-2"), name in page.text("#exercise-list")) == (None, False)
 
 
-def test_two_drafts_with_one_title_can_be_told_apart(browser, url):  # noqa: F811
+def test_two_drafts_with_one_title_can_be_told_apart(browser, url):
     name = make_unique_name()
     page = AuthorPage.start(browser, url)
     for _ in range(2):
