@@ -73,10 +73,10 @@ class Plan:
 def deal_mistakes(plan: Plan) -> Iterator[Mistake]:
     """Yield the mistakes of successive programs, spread evenly so that rehearsals are comparable."""
     for count in itertools.count(-3):  # a class of four has a loop already
-        position = count * _GOLDEN_RATIO % 1
-        if position < plan.loops:
+        # One loop costs as much as a hundred right programs, so their number must be exact.
+        if plan.loops and count % round(1 / plan.loops) == 0:
             yield Mistake.LOOP
-        elif position < plan.loops + plan.compile_errors:
+        elif count * _GOLDEN_RATIO % 1 * (1 - plan.loops) < plan.compile_errors:
             yield Mistake.COMPILE_ERROR
         else:
             yield Mistake.NONE
